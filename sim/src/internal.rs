@@ -56,9 +56,10 @@ pub use crate::recording::ready::{PhaseWork, RecordedDisk, RecordedPhase, Record
 pub use crate::recording::source::{Quote, add_quotes, quotes_of};
 pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
 pub use crate::recording::steps::{Step, last_steps, step_of_fact};
-pub use crate::recording::wording::advice::advice_on;
+pub use crate::recording::wording::advice::{advice_after_facts, advice_on};
 pub use crate::recording::wording::clients::blame_for;
 pub use crate::recording::wording::coverage::caution_on;
+pub use crate::recording::wording::facts::{QuotedFact, quoted_facts};
 pub use crate::recording::wording::stall::{Explanation, quoted_action};
 pub use crate::recording::write::first_line_opening_at;
 pub use crate::recording::wrong_message::{

@@ -51,7 +51,7 @@ test("a stalled run says why, quotes a line, and leads to the first refusal", as
   await refused.press("ArrowUp");
   await page.locator(".stall-lens").getByText(/Peer 0 was .*leader/).waitFor();
   await page.keyboard.press("ArrowDown");
-  await page.locator(".stall-lens").getByText(/not .*far enough/).waitFor();
+  await page.locator(".stall-lens").getByText(/beyond the end/).waitFor();
   await page.keyboard.press("Enter");
   await until(page, (now, us) => now.now_us === us, FIRST_REFUSAL_US);
 });

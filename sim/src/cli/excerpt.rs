@@ -2,7 +2,7 @@
 
 use raft_sim::TextStyle;
 use raft_sim::internal::verdict::{Cause, Harm, Signature};
-use raft_sim::internal::{advice_on, raftstore_findings, stall_in};
+use raft_sim::internal::{advice_after_facts, quoted_facts, raftstore_findings, stall_in};
 use raft_sim::recording::Recording;
 
 const STYLE: TextStyle = TextStyle::English;
@@ -34,15 +34,14 @@ fn explanation(cause: &Cause, recording: &Recording) -> Option<(Vec<String>, Str
             Some((vec![timed(finding.moment.at_us, finding.facts)], rule.advice(STYLE).into()))
         }
         (Signature::Stall(_) | Signature::WrongMessage(..), Harm::NoProgress, Some(stall)) => {
-            let explanation = stall.rows[stall.chosen].explanation(recording, STYLE)?;
-            Some((vec![explanation.facts], explanation.advice))
+            let row = &stall.rows[stall.chosen];
+            Some((row.facts_with_places(recording), row.explanation(recording, STYLE)?.advice))
         }
         _ => {
             let finding = recording.findings().get(cause.finding?)?;
-            let facts = finding.sightings.iter().zip(finding.violation.evidence.iter());
-            let facts =
-                facts.map(|(seen, fact)| timed(seen.moment.at_us, &fact.in_english(recording)));
-            Some((facts.collect(), advice_on(recording, finding, STYLE)))
+            let facts = quoted_facts(recording, finding).into_iter();
+            let facts = facts.map(|fact| timed(fact.at_us, &fact.with_place()));
+            Some((facts.collect(), advice_after_facts(recording, finding)))
         }
     }
 }

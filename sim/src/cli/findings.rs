@@ -2,10 +2,10 @@
 
 use raft_sim::internal::verdict::{Cause, Signature, Verdict};
 use raft_sim::internal::{
-    ClientFinding, Coverage, Panic, Quote, RaftstoreFinding, RowStatus, Stall, StallRow,
-    TiedRequest, advice_on, blame_for, caution_on, client_finding, coverage_of, last_timeout,
-    main_finding, package_of, panic_in, quoted_action, quotes_of, raftstore_findings, region_of,
-    stage_of_broken_task, stall_in,
+    ClientFinding, Coverage, Panic, Quote, QuotedFact, RaftstoreFinding, RowStatus, Stall,
+    StallRow, TiedRequest, advice_after_facts, advice_on, blame_for, caution_on, client_finding,
+    coverage_of, last_timeout, main_finding, package_of, panic_in, quoted_action, quoted_facts,
+    quotes_of, raftstore_findings, region_of, stage_of_broken_task, stall_in,
 };
 use raft_sim::recording::{Content, Finding, Recording, Symptom};
 use raft_sim::{Invariant, TextStyle};
@@ -88,9 +88,8 @@ fn say_panic(recording: &Recording, out: &Output) {
 
 fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
     out.say(&out.paint(Colour::Red, &summary(recording, finding)));
-    let facts = finding.sightings.iter().zip(facts(recording, finding));
-    for ((seen, fact), quote) in facts.zip(quotes_of(recording, finding)) {
-        out.say(&printable(&format!("{:>10}  {fact}", recording.time(seen.moment.at_us, STYLE))));
+    for QuotedFact { at_us, text, quote } in quoted_facts(recording, finding) {
+        out.say(&printable(&format!("{:>10}  {text}", recording.time(at_us, STYLE))));
         quote.iter().for_each(|quote| say_quote(quote, out));
     }
     if let Some(clients) =
@@ -102,7 +101,7 @@ fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
     if stage_of_broken_task(recording, finding).is_none() {
         out.say(&format!("Invariant: {}", finding.violation.invariant.statement()));
     }
-    out.say(&printable(&format!("Where to look: {}", advice_on(recording, finding, STYLE))));
+    out.say(&printable(&format!("Where to look: {}", advice_after_facts(recording, finding))));
 }
 
 fn say_raftstore_finding(

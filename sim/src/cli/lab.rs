@@ -154,11 +154,15 @@ impl Code {
         out.waiting("building", build)
     }
 
-    /// Adds what only the lab's files tell. Returns a line that adds the same to the recording's file.
-    pub(crate) fn annotate(&self, recording: &mut Recording, package: &str) -> String {
+    /// Takes back the findings about a part that is not written yet.
+    pub(crate) fn limit_to_written_parts(&self, recording: &mut Recording) {
         if self.progress.lacks(Part::Replication) {
             expect_only_elections(recording);
         }
+    }
+
+    /// Adds what only the lab's files tell. Returns a line that adds the same to the recording's file.
+    pub(crate) fn annotate(&self, recording: &mut Recording, package: &str) -> String {
         add_quotes(recording, package, &|file| self.lab.source(file))
     }
 }

@@ -92,6 +92,7 @@ impl JudgedTest {
         let mut texts: Vec<_> =
             run.recording.take().into_iter().chain(run.other_regions.drain(..)).collect();
         let mut regions: Vec<_> = texts.iter().map(|text| read_recorded(text)).collect();
+        regions.iter_mut().for_each(|region| code.limit_to_written_parts(region));
         let shown = (!regions.is_empty()).then(|| region_to_show(&regions));
         let mut recording = shown.map(|at| regions.remove(at));
         (run.recording, run.other_regions) = (shown.map(|at| texts.remove(at)), texts);

@@ -132,7 +132,18 @@ impl Recording {
     /// Returns a kind of facts that `invariant` needs and the recording lacks. None if the
     /// invariant can be judged.
     pub fn missing_for(&self, invariant: Invariant) -> Option<Content> {
-        self.contents.missing_for(invariant)
+        self.judged_contents().missing_for(invariant)
+    }
+
+    /// The contents without those of a part that is not written yet.
+    pub(super) fn judged_contents(&self) -> Contents {
+        let mut contents = self.contents;
+        if self.origin.elections_only {
+            for content in [Content::Logs, Content::Commits, Content::Applies, Content::Snapshots] {
+                contents.remove(content);
+            }
+        }
+        contents
     }
 }
 

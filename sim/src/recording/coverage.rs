@@ -105,6 +105,7 @@ impl Coverage {
         {
             coverage.notes.clone_from(&coverage.limiting_notes);
         }
+        coverage.contents = recording.judged_contents();
         coverage.observed_peers = peers.iter().filter(|peer| peer.has_state).count();
         coverage
     }
@@ -141,11 +142,13 @@ impl Coverage {
     }
 
     fn add_note(&mut self, text: &str, kind: Option<NoteKind>) {
-        let is_about_run = |kind: &_| matches!(kind, NoteKind::GivesUp | NoteKind::Violation(_));
-        let Some(kind) = kind.filter(|kind| !is_about_run(kind)) else { return };
+        use NoteKind::{LinesLost, LogsMisread, LogsUnread, Remark, Unread};
+        let Some(kind @ (Remark | Unread | LogsUnread | LogsMisread | LinesLost)) = kind else {
+            return;
+        };
         let sentence = text.strip_prefix(note::PREFIX).unwrap_or(text);
         add_if_new(&mut self.notes, sentence);
-        if kind != NoteKind::Remark {
+        if kind != Remark {
             add_if_new(&mut self.limiting_notes, sentence);
         }
     }

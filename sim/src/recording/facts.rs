@@ -1,7 +1,6 @@
 //! What a recording knows beyond the released methods of [`Recording`].
 
 use super::clients;
-use super::coverage::Coverage;
 use super::source::Quote;
 use super::stall::Stall;
 use super::{Action, Finding, Recording};
@@ -29,10 +28,11 @@ pub(crate) fn service_fault_behind<'a>(
     (!matches!(cause, clients::Cause::Unknown)).then_some(cause)
 }
 
-/// Says that the Raft cannot replicate yet, so that a pass needs neither logs nor commit indexes.
+/// Says that the Raft cannot replicate yet, so that only its elections are judged.
 pub fn expect_only_elections(recording: &mut Recording) {
-    recording.origin.elections_only = true;
-    recording.coverage = Coverage::new(recording);
+    if !std::mem::replace(&mut recording.origin.elections_only, true) {
+        recording.judge();
+    }
 }
 
 /// The name of the Go package that ran; empty if the recording does not say it.

@@ -49,6 +49,22 @@ pub enum Symptom {
 }
 
 impl Symptom {
+    /// Returns true if it is a mistake even in a Raft that does not replicate yet.
+    pub(super) fn is_of_elections(self) -> bool {
+        use Symptom::*;
+        matches!(
+            self,
+            TwoLeaders
+                | TwoVotes
+                | OwnVoteGivenAway
+                | VoteLost
+                | TermLost
+                | TermFalls
+                | NoLeader
+                | EndlessElections
+        )
+    }
+
     /// The invariant that is broken.
     pub fn invariant(self) -> Invariant {
         match self {

@@ -27,6 +27,7 @@
 // | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
 // | `wrong_message.rs` | the message that has caused a finding or a stall |
 // | `witnesses.rs` | whether messages and applies confirm the logs that a recorder has guessed |
+// | `entry_counts.rs` | whether logs and applies confirm the number of entries in appends |
 // | `harm.rs` | which findings a cluster survives |
 // | `facts.rs`, `coverage.rs`, `note.rs` | what a verdict needs: how the run ended, what it covers, what its recorder missed |
 // | `course.rs` | the course that a Raft was written for |
@@ -42,6 +43,7 @@ mod connected;
 mod contents;
 mod course;
 pub(crate) mod coverage;
+mod entry_counts;
 mod event;
 pub(crate) mod facts;
 mod finding;
@@ -208,17 +210,26 @@ impl Recording {
         if recording.clients.is_undecided {
             recording.contents.remove(Content::Clients);
         }
-        let breaches;
-        (recording.findings, breaches, recording.is_staged) = checks::judge(&recording);
-        recording.coverage = Coverage::new(&recording);
-        recording.stall = Stall::find(&recording);
-        checks::messages::report(&mut recording, &breaches);
-        if let Some(note) = witnesses::objection(&recording) {
-            return recording.judged_again_with(note);
+        recording.judge();
+        if witnesses::are_needed(&recording) && entry_counts::correct(&mut recording) {
+            recording.judge();
         }
-        recording.violations =
-            recording.findings.iter().map(|found| found.violation.clone()).collect();
-        recording
+        match witnesses::are_needed(&recording).then(|| witnesses::objection(&recording)).flatten()
+        {
+            Some(note) => recording.judged_again_with(note),
+            None => recording,
+        }
+    }
+
+    /// Finds the violations, the stall and the wrong messages, in place of any earlier ones.
+    fn judge(&mut self) {
+        let breaches;
+        self.wrong_messages = WrongMessages::default();
+        (self.findings, breaches, self.is_staged) = checks::judge(self);
+        self.coverage = Coverage::new(self);
+        self.stall = Stall::find(self);
+        checks::messages::report(self, &breaches);
+        self.violations = self.findings.iter().map(|found| found.violation.clone()).collect();
     }
 
     fn judged_again_with(self, note: Line) -> Self {

@@ -29,6 +29,12 @@ pub(crate) enum NoteKind {
     LogsMisread,
     /// Lines of the run are missing.
     LinesLost,
+    /// The student has named the field of the log, so it is no guess.
+    LogNamed,
+    /// The same for the index of the snapshot.
+    SnapshotIndexNamed,
+    /// The same for the commit index.
+    CommitNamed,
     /// The tester has waited in vain for this region.
     GivesUp,
     /// The recorder has seen the raftstore violate a rule.
@@ -36,12 +42,15 @@ pub(crate) enum NoteKind {
 }
 
 impl NoteKind {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 9] = [
         Self::Remark,
         Self::Unread,
         Self::LogsUnread,
         Self::LogsMisread,
         Self::LinesLost,
+        Self::LogNamed,
+        Self::SnapshotIndexNamed,
+        Self::CommitNamed,
         Self::GivesUp,
     ];
 
@@ -52,6 +61,9 @@ impl NoteKind {
             Self::LogsUnread => "logs_unread",
             Self::LogsMisread => "logs_misread",
             Self::LinesLost => "lines_lost",
+            Self::LogNamed => "log_named",
+            Self::SnapshotIndexNamed => "snapshot_index_named",
+            Self::CommitNamed => "commit_named",
             Self::GivesUp => "gives_up",
             Self::Violation(rule) => rule.word(),
         }

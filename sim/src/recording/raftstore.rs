@@ -28,6 +28,21 @@ pub struct RaftstoreFinding<'a> {
     pub phase: Option<(&'a RecordedReady, usize)>,
 }
 
+impl RaftstoreFinding<'_> {
+    /// The moment from which it can have effects. Members are compared after a peer's step, in which
+    /// the peer has already counted them.
+    pub(crate) fn onset(&self, recording: &Recording) -> Moment {
+        if self.rule != RaftstoreRule::MembersDiffer {
+            return self.moment;
+        }
+        let earlier = &recording.events[..recording.lines_of(self.moment.events).start];
+        let step = earlier.iter().rposition(
+            |event| matches!(event.action, Action::State { peer, .. } if Some(peer) == self.peer),
+        );
+        step.map_or(self.moment, |line| recording.moment_of(line))
+    }
+}
+
 /// The violations of the raftstore's rules, in the order of time.
 pub fn raftstore_findings(recording: &Recording) -> Vec<RaftstoreFinding<'_>> {
     let finding = |&(line, rule): &(usize, RaftstoreRule)| {

@@ -241,6 +241,8 @@ pub fn add_quotes(
     read: &dyn Fn(&str) -> Option<String>,
 ) -> String {
     let of_findings = recording.findings.iter().flat_map(|it| quotes_of(recording, it)).flatten();
+    let of_messages = recording.wrong_messages.all().filter_map(|it| it.quote(recording));
+    let of_findings = of_findings.chain(of_messages);
     let rows = recording.stall.iter().flat_map(|stall| &stall.rows);
     let of_raftstore = raftstore_findings(recording).into_iter().filter_map(|it| it.quote);
     let quotes: Vec<Quote> =

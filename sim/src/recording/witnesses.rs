@@ -8,6 +8,9 @@
 //! agree with each other refute the reading. And if a peer's own snapshot or its restart seems to move
 //! both the offset and the entries, as any wrong offset would, a witness must confirm that. A run
 //! whose reading fails is judged without it, and cannot pass.
+//!
+//! Only guesses are doubted, and a field that the student has named is none. The number of entries in
+//! a message is a guess, too: `entry_counts.rs` tests it before the message can be a witness.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,26 +25,58 @@ use super::{
     Symptom, position,
 };
 
-/// The same for all runs, so that a search says it once.
-const MISREAD: &str = "logs are not checked because they may have been misread: the peers' \
-    messages and applied entries do not confirm them. Specify your fields in raft-sim.fields, next \
-    to your raft.go: `snapshot.index = NAME`, `commit = NAME`.";
+/// The parts of the reading, with their keys in `raft-sim.fields`.
+const FIELDS: [(NoteKind, &str); 3] = [
+    (NoteKind::LogNamed, "log"),
+    (NoteKind::SnapshotIndexNamed, "snapshot.index"),
+    (NoteKind::CommitNamed, "commit"),
+];
 
-/// Returns the note that takes the reading back, if it would accuse a Raft against the witnesses.
-pub(super) fn objection(recording: &Recording) -> Option<Line> {
+/// Returns true if the recording accuses a Raft whose logs a recorder has read by guessing.
+pub(super) fn are_needed(recording: &Recording) -> bool {
     let accuses = !recording.findings.is_empty() || recording.stall.is_some();
-    if !accuses || recording.course() != Course::Mit || !recording.has(Content::Logs) {
-        return None;
-    }
-    let mut witnesses = Witnesses::new(recording);
+    accuses && recording.course() == Course::Mit && recording.has(Content::Logs)
+}
+
+/// Returns the note that takes the reading back, if the witnesses contradict a guess in it.
+pub(super) fn objection(recording: &Recording) -> Option<Line> {
+    let mut witnesses = Witnesses::new(recording, Guessed::of(recording));
     let refuting = (1..=recording.end().events).find(|event| witnesses.refute_at(*event));
     let at_us = recording.events_of(refuting.or_else(|| witnesses.unconfirmed())?)[0].at_us;
-    let action = Action::Note { text: format!("{}{MISREAD}", note::PREFIX) };
-    Some(Line { note: Some(NoteKind::LogsMisread), ..Line::new(at_us, action) })
+    let guessed = FIELDS.iter().filter(|(named, _)| !recording.notes.has(*named));
+    let lines = Vec::from_iter(guessed.map(|(_, key)| format!("`{key} = NAME`"))).join(", ");
+    // The text is the same for all runs, so that a search says it once.
+    let text = format!(
+        "{}logs are not checked because they may have been misread: the peers' messages and \
+         applied entries do not confirm them. Specify your fields in raft-sim.fields, next to \
+         your raft.go: {lines}.",
+        note::PREFIX
+    );
+    Some(Line { note: Some(NoteKind::LogsMisread), ..Line::new(at_us, Action::Note { text }) })
+}
+
+/// The parts of the reading that do not follow from named fields.
+#[derive(Clone, Copy)]
+struct Guessed {
+    offset: bool,
+    end: bool,
+    commit: bool,
+}
+
+impl Guessed {
+    fn of(recording: &Recording) -> Self {
+        let [log, snapshot_index, commit] = FIELDS.map(|(named, _)| !recording.notes.has(named));
+        let mut actions = recording.events.iter().map(|event| &event.action);
+        // A Raft without snapshots has no offset that the student could name.
+        let offset =
+            snapshot_index && (log || actions.any(|it| matches!(it, Action::Snapshot { .. })));
+        Self { offset, end: log || offset, commit }
+    }
 }
 
 struct Witnesses<'a> {
     recording: &'a Recording,
+    guessed: Guessed,
     peers: Vec<Reading>,
     /// For the index and the command of an apply: where the first peer's reading has that command.
     applied: BTreeMap<(u64, &'a str), Option<u64>>,
@@ -74,13 +109,14 @@ struct Reading {
 }
 
 impl<'a> Witnesses<'a> {
-    fn new(recording: &'a Recording) -> Self {
+    fn new(recording: &'a Recording, guessed: Guessed) -> Self {
         use Symptom::{AppliesBehindSnapshot, AppliesDiffer, AppliesOutOfOrder};
         let wrong_apply = recording.findings.iter().find(|it| {
             matches!(it.symptom, AppliesDiffer | AppliesOutOfOrder | AppliesBehindSnapshot)
         });
         Self {
             recording,
+            guessed,
             peers: vec![Reading::default(); recording.header.peers.len()],
             applied: BTreeMap::new(),
             first_wrong_apply: wrong_apply.map(|it| it.moment().events),
@@ -95,7 +131,7 @@ impl<'a> Witnesses<'a> {
         let first = &recording.events_of(event)[0].action;
         let Some(number) = first.peer() else {
             if *first == Action::Case || recording.notes.of(first) == Some(NoteKind::LogsUnread) {
-                *self = Self::new(recording);
+                *self = Self::new(recording, self.guessed);
             }
             return false;
         };
@@ -104,7 +140,8 @@ impl<'a> Witnesses<'a> {
         recording.lines_of(event).any(|line| match &recording.events[line].action {
             _ if self.peers[at].peer.is_down => false,
             Action::Apply { index, command: Some(command), snapshot: false, .. } => {
-                self.first_wrong_apply.is_none_or(|wrong| event < wrong)
+                (self.guessed.offset || self.guessed.commit)
+                    && self.first_wrong_apply.is_none_or(|wrong| event < wrong)
                     && self.apply_refutes(at, *index, command)
             }
             Action::Send { message, .. } => self.message_refutes(at, line, message) == Some(true),
@@ -132,7 +169,8 @@ impl<'a> Witnesses<'a> {
             (MessageType::Vote, Some(StateRole::Candidate)) => {
                 let end = message.index?;
                 reading.unconfirmed.take_if(|_| end == last);
-                return Some(self.counts_alike && end != last && reading.accepted_end == Some(end));
+                let is_refuted = end != last && reading.accepted_end == Some(end);
+                return Some(self.guessed.end && self.counts_alike && is_refuted);
             }
             (MessageType::Append, Some(StateRole::Leader)) => {
                 reading.unconfirmed.take_if(|_| message.last_index() == Some(last));
@@ -140,7 +178,9 @@ impl<'a> Witnesses<'a> {
                     self.disputed.insert(line);
                 }
             }
-            (MessageType::AppendResponse, _) => return self.reply_refutes(at, line, message),
+            (MessageType::AppendResponse, _) => {
+                return Some(self.reply_refutes(at, line, message)? && self.guessed.offset);
+            }
             (MessageType::SnapshotResponse, _) => reading.is_installing = false,
             _ => {}
         }
@@ -181,7 +221,8 @@ impl<'a> Witnesses<'a> {
             self.peers.iter().filter_map(|it| it.never_confirmed.or(it.unconfirmed)).min()?;
         let is_confirmed = self.first_wrong_apply.is_some() || self.recording.first_panic.is_some();
         let failure = self.recording.first_harmful().map(|it| it.moment().events);
-        (!is_confirmed && failure.is_none_or(|it| event <= it)).then_some(event)
+        (self.guessed.offset && !is_confirmed && failure.is_none_or(|it| event <= it))
+            .then_some(event)
     }
 }
 

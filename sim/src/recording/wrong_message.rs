@@ -6,7 +6,8 @@
 //!
 //! Correct Rafts bend many of these rules: a lease ignores a newer term, a heartbeat skips the log
 //! check. So a breach is *certain* only if no such design explains it. Only a certain one is a
-//! finding by itself, or the cause of a failure that follows it. Any other is a hint in the advice.
+//! finding by itself, or the cause of a failure that follows it. Any other is listed among the
+//! facts of that failure.
 //!
 //! A learner's Raft is held to its *tasks*, whose sentences are binding. There each breach is a
 //! finding, from the stage on that teaches its rule.
@@ -198,6 +199,11 @@ impl WrongMessages {
         self.behind.iter().chain(&self.alone).map(|(_, it)| it).chain(&self.behind_stall)
     }
 
+    /// The wrong message that explains this finding.
+    pub(super) fn before(&self, finding: &Finding) -> Option<&WrongMessage> {
+        listed_for(&self.behind, finding)
+    }
+
     /// The wrong message that this finding stands for.
     pub(super) fn alone_as(&self, finding: &Finding) -> Option<&WrongMessage> {
         listed_for(&self.alone, finding)
@@ -238,7 +244,7 @@ pub fn wrong_message_behind<'a>(
     finding: &Finding,
 ) -> Option<&'a WrongMessage> {
     let messages = &recording.wrong_messages;
-    listed_for(&messages.behind, finding).or(messages.alone_as(finding))
+    messages.before(finding).or(messages.alone_as(finding))
 }
 
 /// The wrong message that has caused the recording's stall.

@@ -1,12 +1,16 @@
 //! Ten classic mistakes in two shapes of Raft, and the same Rafts without them.
 
+use std::sync::Arc;
+
 use raft_labs::{ChildProgram, Lab};
 use raft_sim::foreign::{Defect, Directed, Plan, Program, Run};
-use raft_sim::internal::{features_of, needs_of};
+use raft_sim::internal::verdict::Verdict;
+use raft_sim::internal::{features_of, needs_of, scenarios_for};
 use raft_sim::recording::Symptom;
 
-use crate::copy::copy_lab;
+use crate::copy::{copy_lab, replace_once};
 use crate::peers::Folder;
+use crate::peers::variants::program;
 
 const LABS: [&str; 2] = ["mit", "tinykv"];
 
@@ -33,6 +37,27 @@ fn build(lab: &str, mistake: Option<&str>) -> Program {
     let lab = Lab::find(&copy_lab(lab, mistake, folder.0.path())).unwrap();
     let built = ChildProgram::build(&lab).unwrap();
     Program::new(move || built.command())
+}
+
+/// The entries with which a Raft may mark its heartbeats. The recorder cannot know the last one.
+const PLACEHOLDERS: [&str; 4] = ["blank", "negative-term", "no-command", "full"];
+
+/// Builds the 6.824 Raft whose heartbeats carry a placeholder entry, for each of [`PLACEHOLDERS`].
+fn with_placeholders(mistake: Option<&str>) -> [(&'static str, Program); 4] {
+    let folder = Folder::new();
+    let raft = copy_lab("mit", mistake, folder.0.path());
+    let helpers = include_str!("../../../tests/labs/mit-styles/placeholder.go");
+    std::fs::write(raft.join("placeholder.go"), helpers).unwrap();
+    let file = raft.join("replication.go");
+    replace_once(&file, "args, &reply)", "withPlaceholder(*args), &reply)");
+    replace_once(&file, "accepted :=", "args.dropPlaceholder(); accepted :=");
+    let built = Arc::new(ChildProgram::build(&Lab::find(&raft).unwrap()).unwrap());
+    PLACEHOLDERS.map(|style| (style, program(&built, style.into())))
+}
+
+fn is_found(program: &Program, scenario: &str, symptom: Symptom) -> bool {
+    let defect = |seed| Run::new(program, &Plan::directed(scenario, seed)).unwrap().defect;
+    (0..3).find_map(defect) == Some(Defect::Rule(symptom))
 }
 
 mod with_go {
@@ -81,6 +106,14 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
+    fn placeholders_in_heartbeats_do_not_hide_a_truncation() {
+        for (style, program) in with_placeholders(Some("stale-truncate")) {
+            assert!(is_found(&program, "late-append", Symptom::CommittedEntryCut), "{style}");
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_command_needs_only_the_folder() {
         let folder = Folder::new();
         copy_lab("mit", Some("vote-twice"), folder.0.path());
@@ -94,6 +127,31 @@ mod with_go {
 
 mod with_go_long {
     use super::*;
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
+    fn placeholders_in_heartbeats_hide_no_mistake() {
+        let mut missed = Vec::new();
+        for (mistake, scenario, symptom) in mistakes("mit") {
+            for (style, program) in with_placeholders(Some(mistake)) {
+                missed.extend((!is_found(&program, scenario, symptom)).then_some((mistake, style)));
+            }
+        }
+        assert_eq!(missed, []);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
+    fn placeholders_in_heartbeats_are_no_mistake() {
+        for (style, program) in with_placeholders(None) {
+            let directed = scenarios_for(&program).into_iter().map(|it| Plan::directed(it.name, 0));
+            let random = (0..4).map(|seed| Plan { snapshots: true, ..Plan::random(seed) });
+            for plan in directed.chain(random) {
+                let verdict = Verdict::of(&Run::new(&program, &plan).unwrap().recording);
+                assert_eq!(verdict.exit_code(), 0, "{style}, {plan}");
+            }
+        }
+    }
 
     #[test]
     #[ignore = "needs Go: cargo xtask test long-labs"]

@@ -8,6 +8,7 @@ mod layouts;
 mod mistakes;
 mod mutants;
 mod one_verdict;
+mod places;
 mod released;
 mod tinykv;
 mod unfinished;

@@ -104,7 +104,7 @@ fn draw(seed: u64) -> (String, &'static str, &'static str) {
     (style, mistake, scenario)
 }
 
-fn program(built: &Arc<ChildProgram>, style: String) -> Program {
+pub(super) fn program(built: &Arc<ChildProgram>, style: String) -> Program {
     let built = built.clone();
     Program::new(move || {
         let mut command = built.command();

@@ -120,6 +120,22 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_raft_must_know_its_first_members_but_may_fill_prs_late() {
+        let student = Student::with_raftstore(None, None);
+        let all = "append(members.Nodes, c.peers...)";
+        // Without itself no peer campaigns, and with itself alone each leads.
+        student.replace("raft.go", all, "members.Nodes[:0]");
+        assert_eq!(student.violated_rules("Restart2B"), ["members_differ"]);
+        student.replace("raft.go", "members.Nodes[:0]", "append(members.Nodes[:0], c.ID)");
+        assert_eq!(student.violated_rules("Restart2B")[0], "members_differ");
+        let fills = "campaign() { _, members, _ := r.RaftLog.storage.InitialState()
+            for _, id := range members.Nodes { r.Prs[id] = &Progress{} }";
+        student.replace("election.go", "campaign() {", fills);
+        student.run("stress", "-run Restart2B --seed 1", 0);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn replicas_are_not_compared_by_an_applied_index_that_never_advances() {
         let student = Student::with_raftstore(None, None);
         student.replace(APPLY, "AppliedIndex = entry.Index", "AppliedIndex = 5");
@@ -197,6 +213,9 @@ mod with_go {
             for finding in raftstore_findings(&recording) {
                 let store = format!("store {}", finding.peer.unwrap());
                 assert_has(&finding.facts.to_lowercase(), &[&store]);
+                let chinese = finding.facts_in(raft_sim::TextStyle::Chinese);
+                let words = ["the ", " has ", " is ", " on "];
+                assert!(!words.iter().any(|it| chinese.contains(it)), "{chinese}");
             }
         }
     }

@@ -45,6 +45,14 @@ fn grouped<'a>(runs: impl IntoIterator<Item = (&'a [&'a str], Option<&'a str>)>)
     causes.by_harm()
 }
 
+#[test]
+fn wrong_members_come_before_the_step_that_has_counted_them() {
+    let commits = "0 log after=1 entries=[[1,'b']]; state commit=2";
+    let note = "- note kind='members_differ' text='x' about={'peer':0}";
+    let keys = Vec::from_iter(judged(&[TERM_FALLS, commits, note], None).1.iter().map(Cause::key));
+    assert_eq!(keys, ["term-falls", "members_differ", "commit-without-majority"]);
+}
+
 /// The harm and the number of runs of each cause.
 fn listed(runs: &[&[&str]]) -> Vec<(Harm, usize)> {
     let groups = grouped(runs.iter().map(|lines| (*lines, None)));

@@ -3,7 +3,8 @@
 use raft_sim::TextStyle::{Chinese, English};
 use raft_sim::internal::MessageRule::{self, *};
 use raft_sim::internal::{
-    advice_on, is_harmless, main_finding, wrong_message_behind, wrong_message_behind_stall,
+    advice_on, is_harmless, main_finding, quoted_facts, wrong_message_behind,
+    wrong_message_behind_stall,
 };
 use raft_sim::recording::{Recording, Symptom};
 
@@ -257,4 +258,25 @@ fn endless_elections_lead_to_the_vote_that_restarted_no_timer() {
     let script = |pause_ms| (2..8).map(|term| election(term, pause_ms)).collect::<String>();
     assert_eq!(rule_in(&script(50)), Some(TimerNotReset));
     assert_eq!(rule_in(&script(400)), None, "the voter has waited for a whole timeout");
+}
+
+#[test]
+fn a_wrong_message_is_quoted_among_the_facts_of_its_effect() {
+    let recording = lab(&format!(
+        "{SECOND_ENTRY}; send id=20 to=1 type='append' term=1 index=1 entries=1 \
+        | 1 receive id=20; {YES} source='a.go:1' | 0 receive id=21; state commit=2 source='a.go:2'"
+    ));
+    let facts = quoted_facts(&recording, &recording.findings()[0]);
+    let lines = Vec::from_iter(facts.iter().map(|it| Some(it.quote.as_ref()?.number)));
+    assert_eq!(lines, [Some(1), None, Some(2)]);
+}
+
+#[test]
+fn the_advice_on_an_entry_without_a_term_is_about_the_peer_that_appends_it() {
+    for (peer, is_follower) in [(0, false), (1, true)] {
+        let recording =
+            made_by("TinyKV", &format!("{HEALTHY}{peer} log after=1 entries=[[0,'b']]"));
+        let advice = advice_on(&recording, &recording.findings()[0], English);
+        assert_eq!(advice.contains("follower"), is_follower, "{advice}");
+    }
 }

@@ -96,3 +96,15 @@ fn without_a_ready_a_peer_has_its_last_input_and_what_followed() {
     assert_eq!(seen(1, 7), (Some(RecordedInput::Start), 0));
     assert_eq!(seen(0, 8), (None, 0));
 }
+
+#[test]
+fn the_facts_of_a_finding_are_translated_with_their_values() {
+    use raft_sim::TextStyle::{Chinese, English};
+    let known = "On store 1, the log ends at 7, but entry 6 (term 5) is not on disk.";
+    let translated = "在 store 1 上，日志止于 7，但条目 6（任期 5）不在磁盘上。";
+    for texts in [[known, translated], ["Of a later version."; 2]] {
+        let recording = read(&run(READY).replace("early", texts[0]));
+        let finding = &raftstore_findings(&recording)[0];
+        assert_eq!([English, Chinese].map(|style| finding.facts_in(style)), texts);
+    }
+}

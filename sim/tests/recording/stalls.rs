@@ -2,8 +2,8 @@
 
 use raft_sim::TextStyle::{Chinese, English};
 use raft_sim::internal::Diagnosis::{self, *};
-use raft_sim::internal::verdict::Failure;
-use raft_sim::internal::{Refusal, stall_in};
+use raft_sim::internal::verdict::{Cause, Failure};
+use raft_sim::internal::{Refusal, expect_only_elections, stall_in};
 use raft_sim::recording::{Recording, Symptom};
 
 use crate::recording::{HEALTHY, made_by};
@@ -54,7 +54,7 @@ const REFUSAL: &str =
     "; send id=#2 to=0 type='append_response' term=1 reject=true | 0 receive id=#2";
 
 #[test]
-fn the_exchange_that_repeats_is_named_with_the_side_that_errs() {
+fn the_exchange_that_repeats_is_named_with_the_followers_state() {
     let append = |fields| format!("type='append' entries=1 {fields}");
     let too_high = run(WITHOUT_PEER_2, &exchange(&append("index=2 log_term=1"), REFUSAL), false);
     let found = diagnosis(&too_high, &["peer 2", "8 times", "entry 1", "nextIndex"]);
@@ -66,7 +66,7 @@ fn the_exchange_that_repeats_is_named_with_the_side_that_errs() {
     let found = diagnosis(&ignored, &["same snapshot", "8 times", "handler"]);
     assert!(matches!(found, Unanswered { .. }), "{found:?}");
     let silent = run(WITHOUT_PEER_2, &exchange("type='heartbeat'", ""), false);
-    assert_eq!(diagnosis(&silent, &["Peer 2"]), NothingSent { leader: 0, follower: 2 });
+    assert_eq!(diagnosis(&silent, &["Peer 2"]), StaysBehind { leader: 0, follower: 2 });
 }
 
 #[test]
@@ -191,4 +191,53 @@ fn a_late_vote_and_a_single_refusal_explain_no_stall() {
             VotesUnanswered
         );
     }
+}
+
+const SNAPSHOT: &str = "0 send id=#5 to=2 term=1 type='snapshot' index=2 source='a.go:1' \
+    | 2 receive id=#5; send id=#6 to=0 type='snapshot_response' answers=#5 source='a.go:2'";
+
+fn refused_after_snapshot(start: &str, round: &str) -> Recording {
+    let append = "type='append' index=2 log_term=1 source='a.go:3'";
+    let refused = exchange(append, &REFUSAL.replace("true", "true source='a.go:4'"));
+    let start = format!("{WITHOUT_PEER_2}0 snapshot index=2 | {start}");
+    run(&start, &format!("{round} | {refused}"), false)
+}
+
+#[test]
+fn both_sides_of_each_exchange_are_quoted_in_the_order_of_time() {
+    let before_window = SNAPSHOT.replace('#', "10") + "| 1 crash";
+    for (start, round) in [("", SNAPSHOT), (before_window.as_str(), "")] {
+        let recording = refused_after_snapshot(start, round);
+        let found = diagnosis(&recording, &[]);
+        assert!(matches!(found, Refused { why: Refusal::LogEnds { last: 1 }, .. }), "{found:?}");
+        let row = &stall_in(&recording).unwrap().rows[2];
+        let lines = Vec::from_iter(row.quoted(&recording).iter().map(|(_, quote)| quote.number));
+        assert_eq!(lines, [1, 2, 3, 4]);
+        assert_eq!(row.main_quote(&recording).unwrap().number, 4);
+        assert_eq!(row.facts_with_places(&recording).concat().matches("a.go:").count(), 4);
+    }
+}
+
+#[test]
+fn a_stall_is_found_by_its_released_key() {
+    let text = refused_after_snapshot("", SNAPSHOT).to_string();
+    let named = |key| {
+        let text = format!(r#"{text}{{"recording":1,"cause":"stall/refused-{key}"}}"#);
+        Cause::named_in(&Recording::read(&text).unwrap()).is_some()
+    };
+    assert_eq!(["log-ends", "needs-snapshot", "newer-term"].map(named), [true, true, false]);
+}
+
+#[test]
+fn a_raft_that_only_elects_is_accused_only_of_its_elections() {
+    let mut behind = refused_after_snapshot("", "");
+    expect_only_elections(&mut behind);
+    assert_eq!(stall_in(&behind), None);
+    let mut both = run("1 log after=0 entries=[] | 1 state commit=0 | 2 state term=0", "", true);
+    let symptoms = |it: &Recording| Vec::from_iter(it.findings().iter().map(|it| it.symptom));
+    assert_eq!(symptoms(&both).len(), 3);
+    expect_only_elections(&mut both);
+    assert_eq!(symptoms(&both), [Symptom::TermFalls]);
+    assert!(both.missing_for(Symptom::CommittedEntryCut.invariant()).is_some());
+    assert_eq!(Recording::read(&both.to_string()).unwrap().findings(), both.findings());
 }

@@ -86,3 +86,38 @@ fn a_refuted_reading_excuses_no_wrong_apply() {
     let symptoms = Vec::from_iter(run("6.5840", &script).findings().iter().map(|it| it.symptom));
     assert_eq!(symptoms, [Symptom::AppliesDiffer]);
 }
+
+#[test]
+fn only_a_guessed_field_is_doubted() {
+    let is_believed = |kinds: &[&str], script: &str| {
+        let notes = kinds.iter().map(|it| format!("- note kind='{it}_named' text='{it}' |"));
+        let recording = run("6.5840", &(Vec::from_iter(notes).concat() + script));
+        assert_eq!(
+            Recording::read(&recording.to_string()).unwrap().findings(),
+            recording.findings()
+        );
+        recording.has(Content::Logs) && !recording.findings().is_empty()
+    };
+    let by_messages = ENTRY_OF_TERM_0.replace('?', "false");
+    assert!(is_believed(&["snapshot_index"], &by_messages));
+    assert!(is_believed(&["log"], &by_messages));
+    assert!(!is_believed(&["commit"], &by_messages));
+    assert!(!is_believed(&["log"], &format!("0 snapshot index=1 | {by_messages}")));
+    let by_applies = "2 log after=0 entries=[[2,'z']]; state commit=1; apply index=1 command='a'";
+    assert!(is_believed(&["snapshot_index", "commit"], by_applies));
+    assert!(!is_believed(&["snapshot_index"], by_applies));
+}
+
+#[test]
+fn a_named_field_does_not_prevent_a_pass() {
+    let script = "- note kind='commit_named' text='x' | - end passed=true";
+    assert!(matches!(Verdict::of(&run("6.5840", script)), Verdict::Pass(_)));
+}
+
+#[test]
+fn an_entry_that_only_a_message_has_does_not_discard_the_logs() {
+    let script = "0 send id=20 to=1 type='append' term=1 index=1 log_term=1 entries=1 \
+        | 1 receive id=20; ?send id=21 to=0 type='append_response' answers=20 reject=false \
+        | 1 log after=0 entries=[]";
+    tells_apart(script, "log after=1 entries=[[1,'b']]; ", "");
+}

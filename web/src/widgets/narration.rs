@@ -1,6 +1,6 @@
 //! The narration under the cluster picture. It says what just happened in the run, and why.
 
-use raft_sim::internal::stall_in;
+use raft_sim::internal::{raftstore_findings, stall_in};
 use raft_sim::recording::{Observation, Symptom};
 use raft_sim::{Happening, HappeningKind, World};
 use yew::prelude::*;
@@ -49,9 +49,13 @@ impl NarrationView {
         let Words { headline: what, explanation: why, .. } =
             simulation.abridged(words_of(&caption, world, lang));
         if world.recording().is_some() {
-            let failure = Self::of_stall(world, lang).or_else(|| Self::of_finding(world, lang));
             // Describe every event while paused, and only important ones while playing.
-            return failure.unwrap_or_else(|| match line.filter(|_| simulation.is_running()) {
+            let line = line.filter(|_| simulation.is_running());
+            let event = line.map_or(world.events_handled(), |line| line.event);
+            let failure = Self::of_raftstore_finding(world, event, lang)
+                .or_else(|| Self::of_stall(world, lang))
+                .or_else(|| Self::of_finding(world, lang));
+            return failure.unwrap_or_else(|| match line {
                 Some(_) => Self { what: shortened(&what, WHAT_MAX), ..Self::default() },
                 None => Self::of_recorded_event(world, lang),
             });
@@ -82,6 +86,14 @@ impl NarrationView {
             stalled: true,
             ..Self::default()
         })
+    }
+
+    /// Names the raftstore's rule that this event reports as violated. The facts are too long for
+    /// a caption, and the panel has them.
+    fn of_raftstore_finding(world: &World, event: u64, lang: Lang) -> Option<Self> {
+        let findings = raftstore_findings(world.recording()?);
+        let rule = findings.iter().find(|finding| finding.moment.events == event)?.rule;
+        Some(Self { what: rule.headline(lang.into()).into(), broken: true, ..Self::default() })
     }
 
     /// Describes the invariant that the current event of a recording breaks. Returns `None` if the

@@ -13,7 +13,7 @@ pub(crate) const LINE_MAX: usize = 400;
 pub(crate) fn raftstore_finding(finding: &RaftstoreFinding<'_>, lang: Lang) -> Html {
     html! {
         <>
-            <p class="advice"><samp>{ shortened(finding.facts, LINE_MAX) }</samp></p>
+            <p class="advice"><samp>{ shortened(&finding.facts_in(lang.into()), LINE_MAX) }</samp></p>
             { finding.quote.as_ref().map(|line| quote(line, None, lang)) }
             <p class="advice"><b>{ lang.where_to_look() }</b>{ finding.rule.advice(lang.into()) }</p>
         </>

@@ -2,10 +2,7 @@ package seams
 
 // Follows the tester's clients. A read sees each write that was acknowledged before it began.
 
-import (
-	"fmt"
-	"strings"
-)
+import "fmt"
 
 // scannedKeys is the number of recent writes that a scan must show. Older ones are in the samples
 // of replicas.go.
@@ -222,13 +219,12 @@ func (o *operation) checkValue(kind string, k *key, found string) {
 	if missed == nil {
 		return
 	}
-	var text strings.Builder
-	fmt.Fprintf(&text, "A %s on store %d returns %s for key %q, but a write of %s was acknowledged before the read began.",
+	text := fmt.Sprintf("A %s on store %d returns %s for key %q, but a write of %s was acknowledged before the read began.",
 		kind, o.store, shown(found), k.name, shown(missed.value))
 	if o.command != nil && o.command.first == 0 {
-		text.WriteString(" The read did not go through the log.")
+		text = fmt.Sprintf("%s The read did not go through the log.", text)
 	}
-	regionWith(o.region).report(staleRead, o.answer(), "%s", text.String())
+	regionWith(o.region).report(staleRead, o.answer(), "%s", text)
 }
 
 func (o *operation) answer() culprit {

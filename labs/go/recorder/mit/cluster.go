@@ -196,6 +196,8 @@ func (p *recPeer) read(raft reflect.Value) {
 	} {
 		if name := recGivenNames[part.key]; part.field == nil && name != "" {
 			p.cluster.note(recNoteUnread, fmt.Sprintf("the named field is missing: Raft has no field `%s` with a suitable type for `%s`.", name, part.key))
+		} else if kind := recNotesOfNamed[part.key]; kind != "" && name != "" {
+			p.cluster.note(kind, fmt.Sprintf("using `%s = %s`.", part.key, name))
 		} else if part.field == nil && part.like != "" && !(p.cluster.asksState && (part.key == "term" || part.key == "role")) {
 			lines := "`" + part.key + " = NAME`"
 			if part.key == "log" {

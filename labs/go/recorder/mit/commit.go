@@ -26,8 +26,9 @@ func (p *recPeer) readCommit() int64 {
 	if p.snapshot > 0 && p.commitIsRelative(commit) {
 		commit += p.snapshot
 	}
+	p.highestCommit = recMax(p.highestCommit, commit)
 	// Either alone is a mistake that Rafts make.
-	if p.highestCommit = recMax(p.highestCommit, commit); p.appliedUpTo > p.highestCommit && p.sentCommit > p.highestCommit {
+	if recGivenNames["commit"] == "" && p.appliedUpTo > p.highestCommit && p.sentCommit > p.highestCommit {
 		p.stopReadingLogs(recNoteLogsMisread, "a commit, because the field assumed to be commitIndex disagrees with both the leader's messages and the entries it applied", "commit")
 		return -1
 	}

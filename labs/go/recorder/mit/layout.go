@@ -119,7 +119,11 @@ func (p *recPeer) smallNumbers(excluded *regexp.Regexp) (fields []recField) {
 // stopReadingLogs turns the rules about logs and commit indexes off, for all peers.
 func (p *recPeer) stopReadingLogs(kind, why, part string) {
 	recLayout.LogIsUnknown = true
-	p.cluster.note(kind, fmt.Sprintf("logs are not read after %s. %s `%s = NAME`.", why, recHowToName, part))
+	text := fmt.Sprintf("logs are not read after %s.", why)
+	if recGivenNames[part] == "" {
+		text += fmt.Sprintf(" %s `%s = NAME`.", recHowToName, part)
+	}
+	p.cluster.note(kind, text)
 }
 
 // A daemon sees only a part of the facts, and a restarted one has missed the first. So daemons keep

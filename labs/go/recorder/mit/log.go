@@ -102,7 +102,11 @@ func (p *recPeer) logEvents(isLeader bool) (events []string) {
 	recLayout.learnFromFirstEntry(slots)
 	place, ok := p.locate(slots)
 	if !ok {
-		p.stopReadingLogs(recNoteLogsUnread, recNoOffsetKnown, "snapshot.index")
+		why := recNoOffsetKnown
+		if name := recGivenNames["snapshot.index"]; name != "" && recRaft.snapshotIndex != nil {
+			why = "a snapshot, because the log does not continue from the index in `" + name + "`"
+		}
+		p.stopReadingLogs(recNoteLogsUnread, why, "snapshot.index")
 		return nil
 	}
 	p.wasBlank = slots.count == 1 && slots.isBlank(0)

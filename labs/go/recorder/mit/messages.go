@@ -113,6 +113,8 @@ func (p *recPeer) request(method string, args reflect.Value) string {
 	index, count := fields.span(args)
 	if kind == "snapshot" {
 		index = p.indexOfSnapshot(fields, args)
+	} else if count == 1 && p.isPlaceholder(recSlotsOf(entries), index+1, term) {
+		count = 0
 	}
 	event := `"type":` + string(recJSON(kind)) + recKnown("term", term)
 	event += recKnown("index", index) + recKnown("log_term", fields.logTerm.number(args))
@@ -120,6 +122,16 @@ func (p *recPeer) request(method string, args reflect.Value) string {
 		event += recKnown("entries", count)
 	}
 	return event + recKnown("commit", p.commitOfRequest(fields.commit, args))
+}
+
+// isPlaceholder returns true if the only entry of a request just marks a heartbeat: it lacks a term
+// or a command, and the sender's log does not have it at this index.
+func (p *recPeer) isPlaceholder(entries recSlots, index, term int64) bool {
+	entry := entries.at(0)
+	// A no-op has no command either. Only the log of its term's leader is sure to have it.
+	wouldHoldNoOp := p.state.role == "leader" && p.state.term == term && index > p.snapshot && p.hasLog && !recLayout.LogIsUnknown
+	lacksCommand := entries.fields.command != nil && entry.command == nil
+	return (entry.term <= 0 || lacksCommand && wouldHoldNoOp) && !p.holds(index, entry)
 }
 
 // indexOfSnapshot prefers a field that names a snapshot of the sender, as the sender's offset does.

@@ -91,6 +91,9 @@ const (
 	recNoteLinesLost   = "lines_lost"
 )
 
+// recNotesOfNamed has the kinds of notes that tell `raft-sim` which fields are no guesses.
+var recNotesOfNamed = map[string]string{"log": "log_named", "snapshot.index": "snapshot_index_named", "commit": "commit_named"}
+
 func (c *recCluster) note(kind, text string) {
 	if !c.notes[text] {
 		c.notes[text] = true

@@ -23,6 +23,11 @@ pub(super) trait Child {
     fn ends_at_harmless_finding(&self) -> bool {
         false
     }
+
+    /// Returns true for stored answers that lack the steps which scenarios have gained since 0.5.0.
+    fn has_scenarios_of_0_5(&self) -> bool {
+        false
+    }
 }
 
 /// A question and its answer, as the lines that went through the pipes.

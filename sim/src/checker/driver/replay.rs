@@ -130,6 +130,10 @@ impl Child for Replay<'_> {
         matches!(self.stored.program.as_str(), "0.2.0" | "0.3.0")
     }
 
+    fn has_scenarios_of_0_5(&self) -> bool {
+        matches!(self.stored.program.as_str(), "0.2.0" | "0.3.0" | "0.4.0" | "0.5.0")
+    }
+
     fn ask(&mut self, question: &str) -> Result<String, ChildError> {
         match (self.stored.exchanges.get(self.answered), &self.stored.unanswered) {
             (Some(next), _) if next.question == question => {

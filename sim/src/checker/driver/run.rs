@@ -238,7 +238,9 @@ fn header(history: &History, plan: &Plan) -> Header {
 fn judged(header: Header, hello: &Hello, plan: &Plan, events: Vec<Line>) -> Recording {
     let (stage, tasks) = (hello.stage, hello.tasks);
     let steady = tasks && matches!(plan.faults, Faults::Directed { .. });
-    let origin = Origin { hidden_faults: true, stage, tasks, steady, ..Origin::default() };
+    let elections_only = stage.is_none() && !hello.has_commands();
+    let origin =
+        Origin { hidden_faults: true, stage, tasks, steady, elections_only, ..Origin::default() };
     Recording::of_lines(header, origin, events, Vec::new())
 }
 

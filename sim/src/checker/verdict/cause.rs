@@ -71,6 +71,8 @@ pub enum Signature {
     Message(String),
     /// A child process has hung, flooded, died or broken the protocol.
     Child(String),
+    /// A child process loops or blocks for ever in this function.
+    Stuck(String),
 }
 
 /// One thing that went wrong in a run.
@@ -111,7 +113,8 @@ impl Cause {
         let mut causes: Vec<_> =
             findings.map(|(position, it)| Self::of_finding(recording, position, it)).collect();
         for (earlier, finding) in raftstore_findings(recording).iter().enumerate() {
-            let of_raft = recording.findings().iter().filter(|it| it.moment() < finding.moment);
+            let onset = finding.onset(recording);
+            let of_raft = recording.findings().iter().filter(|it| it.moment() < onset);
             causes.insert(earlier + of_raft.count(), Self::of_raftstore(finding));
         }
         if let Some(stall) = Self::of_stall(recording) {
@@ -190,7 +193,7 @@ impl Cause {
         };
         let explanation = row.explanation(recording, STYLE);
         let headline = explanation.map_or_else(|| stall.headline(STYLE), |it| it.headline);
-        let quote = row.quoted(recording).into_iter().next().map(|(_, quote)| quote);
+        let quote = row.main_quote(recording);
         Some(
             Self::at(Signature::Stall(diagnosis), Harm::NoProgress, &headline, quote)
                 .traced_to(wrong_message_behind_stall(recording), recording),
@@ -236,6 +239,12 @@ impl Cause {
             ChildError::Died { .. } | ChildError::Protocol { .. } => Harm::Crash,
             _ => Harm::NoProgress,
         };
+        if matches!(error, ChildError::Reported(_))
+            && let Some(quote) = go_test::first_own_line(&text).and_then(|it| frame_at(it, &text))
+            && let Some(function) = quote.functions.first().cloned()
+        {
+            return Self::at(Signature::Stuck(function), harm, first_line(&text), Some(quote));
+        }
         Self::new(Signature::Child(word_of(error)), harm, first_line(&text).into())
     }
 

@@ -4,8 +4,18 @@
 //! edits. A saved recording names its cause, and then opens at it.
 
 use super::cause::{Cause, Signature, word_of};
-use crate::recording::Recording;
 use crate::recording::source::Origin;
+use crate::recording::{Recording, Symptom};
+
+/// The keys of stalls in version 0.5.0, each with a diagnosis that such a stall may have now.
+const RELEASED_STALLS: [(&str, &str); 6] = [
+    ("stall/nothing-sent", "stays-behind"),
+    ("stall/refused-needs-snapshot", "refused-log-ends"),
+    ("stall/refused-needs-snapshot", "refused-other-term"),
+    ("stall/refused-after-older-snapshot", "refused-log-ends"),
+    ("stall/refused-at-snapshot", "refused-other-term"),
+    ("stall/refused-at-snapshot", "refused-unexplained"),
+];
 
 impl Cause {
     /// What tells this cause from others, before and after an edit.
@@ -21,8 +31,28 @@ impl Cause {
             Signature::Race(_) => ("race".into(), own),
             Signature::Message(words) => ("test".into(), Some(words)),
             Signature::Child(error) => ("process".into(), Some(error)),
+            Signature::Stuck(function) => ("stuck".into(), Some(function)),
         };
         detail.map_or_else(|| rule.clone(), |detail| format!("{rule}/{detail}"))
+    }
+
+    /// Returns true for its [key](Self::key), and for one that version 0.5.0 may have given it.
+    pub fn has_key(&self, key: &str) -> bool {
+        use Symptom::{AppliesBehindSnapshot, AppliesDiffer, AppliesOutOfOrder, SnapshotGoesBack};
+        let is_released = match &self.signature {
+            Signature::Stall(diagnosis) => RELEASED_STALLS.contains(&(key, diagnosis)),
+            Signature::Stuck(_) => key == "process/reported",
+            // The second apply of an index could lack its line.
+            Signature::Violation(
+                symptom @ (AppliesOutOfOrder
+                | AppliesDiffer
+                | AppliesBehindSnapshot
+                | SnapshotGoesBack),
+                _,
+            ) => key == word_of(symptom),
+            _ => false,
+        };
+        is_released || key == self.key()
     }
 
     /// Its [key](Self::key), except that a tester's message is named after the `test` that printed it.
@@ -40,6 +70,6 @@ impl Cause {
     /// The cause for which a recording was saved.
     pub fn named_in(recording: &Recording) -> Option<Self> {
         let key = recording.origin.cause.as_ref()?;
-        Self::all_in(recording).into_iter().find(|cause| cause.key() == *key)
+        Self::all_in(recording).into_iter().find(|cause| cause.has_key(key))
     }
 }

@@ -24,7 +24,7 @@ use super::contents::is_staged;
 use super::wrong_message::WrongMessage;
 use super::{
     Action, Finding, Message, Observation, RecordedPeer, Recording, Sighting, State, Symptom,
-    position,
+    position, stage,
 };
 use crate::invariants::evidence::Peer;
 use crate::invariants::{Evidence, Violation};
@@ -243,5 +243,10 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, Vec<WrongMessage>, 
         }
     }
     clients::report(&mut findings);
-    (findings.all, breaches.trusted(recording), has_skipped)
+    let mut breaches = breaches.trusted(recording);
+    if recording.origin.elections_only {
+        findings.all.retain(|finding| finding.symptom.is_of_elections());
+        breaches.retain(|breach| breach.stage(recording) < stage::REPLICATE);
+    }
+    (findings.all, breaches, has_skipped)
 }

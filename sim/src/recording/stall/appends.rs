@@ -1,28 +1,25 @@
 //! Were appends accepted?
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use raft_core::EntryId;
 
 use super::window::{Call, GRACE_US, Window};
-use super::{Diagnosis, Exchange, REFUSALS_IN_ANY_CASE, Refusal, StallRow};
-use crate::recording::{Content, MessageType};
+use super::{Diagnosis, Exchange, Outcome, REFUSALS_IN_ANY_CASE, Refusal, Repetition, StallRow};
+use crate::recording::{Content, Message, MessageType};
 
 /// A request must come this often to count as repeated.
 const REPEATS_MIN: usize = 3;
 /// A leader has had the reply to a request, and the time to read it, this long after the request.
 const STEP_DOWN_US: u64 = 100_000;
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Outcome {
-    Unanswered,
-    Accepted,
-    AcceptedWithoutEntries,
-    Refused,
-    RefusedWithNewerTerm,
-}
+/// A row lists this many repetitions, and a snapshot.
+const REPETITIONS_MAX: usize = 3;
 
 pub(super) fn row(window: &Window<'_>) -> StallRow {
+    if window.recording.origin.elections_only {
+        return window.row(Diagnosis::LaterStage, &[], &[]);
+    }
     if !window.recording.would_show(Content::Messages) {
         return window.row(Diagnosis::Unrecorded(Content::Messages), &[], &[]);
     }
@@ -126,21 +123,89 @@ fn trouble_of(window: &Window<'_>, leader: u64, follower: u64) -> Option<StallRo
     if !loops && !lags(window, leader, follower) {
         return None;
     }
+    let log = &window.peer(follower).log;
+    let follower_log = log.last_index().map(|last| (follower, [log.snapshot_index(), last]));
     let Some((&(outcome, exchange, _), calls)) = most else {
-        return Some(window.row(Diagnosis::NothingSent { leader, follower }, &[], &[]));
+        // No request repeats, as when a leader backs up slowly. The last one shows how far it got.
+        let groups = calls_by_kind(window, follower);
+        let all = groups.values().filter_map(|calls| repetition(calls.last()?, calls.len()));
+        let repetitions = Vec::from_iter(all.max_by_key(|it| it.request));
+        let row =
+            window.row(Diagnosis::StaysBehind { leader, follower }, &[], &lines_of(&repetitions));
+        return Some(StallRow { repetitions, follower_log, ..row });
     };
     let last = calls.last()?;
     let diagnosis = match outcome {
         Outcome::Refused => Diagnosis::Refused { exchange, why: why_refused(window, last) },
         Outcome::Unanswered => Diagnosis::Unanswered { exchange },
         Outcome::RefusedWithNewerTerm => Diagnosis::Refused { exchange, why: Refusal::NewerTerm },
-        Outcome::AcceptedWithoutEntries => Diagnosis::NothingSent { leader, follower },
+        Outcome::AcceptedWithoutEntries => Diagnosis::StaysBehind { leader, follower },
         Outcome::Accepted => Diagnosis::AcceptedInVain { exchange },
     };
     let ticks: Vec<usize> =
         calls.iter().map(|call| call.answer.map_or(call.sent, |it| it.0)).collect();
-    let lines = [Some(last.sent), last.answer.map(|(line, _)| line)];
-    Some(window.row(diagnosis, &ticks, &lines.into_iter().flatten().collect::<Vec<_>>()))
+    let repetitions = repetitions(window, &groups, last);
+    let row = window.row(diagnosis, &ticks, &lines_of(&repetitions));
+    // An empty request is the leader's doing, and so is one that follows a newer term.
+    let reply = last.answer.filter(|_| matches!(outcome, Outcome::Refused | Outcome::Accepted));
+    let main_line = Some(reply.map_or(last.sent, |(line, _)| line));
+    Some(StallRow { main_line, repetitions, follower_log, ..row })
+}
+
+/// The group that ends with the call `main`, the most frequent others, and the latest snapshot.
+fn repetitions(
+    window: &Window<'_>,
+    groups: &BTreeMap<CallKind, Vec<&Call<'_>>>,
+    main: &Call<'_>,
+) -> Vec<Repetition> {
+    let all = groups.values().filter_map(|calls| repetition(calls.last()?, calls.len()));
+    let mut all = Vec::from_iter(all);
+    all.sort_by_key(|it| (it.request != main.sent, Reverse(it.count)));
+    // The replies to the last requests of a loop are still under way when the run ends.
+    let answered = Vec::from_iter(all.iter().filter_map(|it| it.reply.and(Some(it.exchange))));
+    all.retain(|it| {
+        it.request == main.sent || it.reply.is_some() || !answered.contains(&it.exchange)
+    });
+    all.truncate(REPETITIONS_MAX);
+    if all.iter().all(|it| !it.exchange.is_snapshot) {
+        all.extend(latest_snapshot(window, main));
+    }
+    all.sort_by_key(|it| it.request);
+    all
+}
+
+fn lines_of(repetitions: &[Repetition]) -> Vec<usize> {
+    repetitions.iter().flat_map(|it| [Some(it.request), it.reply]).flatten().collect()
+}
+
+fn repetition(last: &Call<'_>, count: usize) -> Option<Repetition> {
+    let (request, reply) = (last.sent, last.answer.map(|(line, _)| line));
+    Some(Repetition { exchange: exchange(last)?, outcome: outcome(last), count, request, reply })
+}
+
+/// The last snapshot that the follower has answered in the term of this call, unless it has a newer
+/// one by now. One reply moves the leader's indexes for good, even if it came before the window.
+fn latest_snapshot(window: &Window<'_>, call: &Call<'_>) -> Option<Repetition> {
+    let (recording, Message { to, term, .. }) = (window.recording, call.request);
+    let answered = recording.flights.all.iter().filter_map(|reply| {
+        let (sent, (_, _, answer)) = (reply.request?, recording.events[reply.send].action.sent()?);
+        let (from, _, request) = recording.events[sent].action.sent()?;
+        let fits =
+            (&request.kind, request.to, request.term) == (&MessageType::Snapshot, *to, *term);
+        let answer = Some((reply.send, answer));
+        (fits && window.time_of(reply.send) <= window.until_us).then_some(Call {
+            sent,
+            from,
+            request,
+            arrived: None,
+            answer,
+        })
+    });
+    let answered = Vec::from_iter(answered);
+    let own = window.peer(*to).log.snapshot_index();
+    let last = answered.last().filter(|last| last.request.index >= Some(own))?;
+    let is_alike = |it: &&Call<'_>| (exchange(it), outcome(it)) == (exchange(last), outcome(last));
+    repetition(last, answered.iter().filter(is_alike).count())
 }
 
 fn why_refused(window: &Window<'_>, call: &Call<'_>) -> Refusal {
@@ -150,40 +215,15 @@ fn why_refused(window: &Window<'_>, call: &Call<'_>) -> Refusal {
     else {
         return Refusal::Unexplained;
     };
-    let is_at_own_snapshot = index > 0 && window.peer(call.from).log.snapshot_index() == index;
     let own = if index == 0 { request.log_term } else { log.term(index) };
     match own.zip(request.log_term) {
-        _ if index > last && has_confirmed_snapshot(window, call, last) => {
-            Refusal::AfterOlderSnapshot { snapshot: last }
-        }
-        _ if index > last && is_at_own_snapshot => Refusal::NeedsSnapshot,
         _ if index > last => Refusal::LogEnds { last },
         _ if index < log.snapshot_index() => {
             Refusal::BelowSnapshot { snapshot: log.snapshot_index() }
         }
         Some((own, asked)) if own == asked => Refusal::HasTheEntry,
-        // Every log has the same committed entry there, so one side has the wrong term for it.
-        _ if index == log.snapshot_index() => Refusal::AtSnapshot,
-        Some(_) if is_at_own_snapshot && window.peer(request.to).state.commit >= Some(index) => {
-            Refusal::AtSnapshot
-        }
-        Some(_) if is_at_own_snapshot => Refusal::NeedsSnapshot,
+        _ if index > 0 && index == log.snapshot_index() => Refusal::AtSnapshot,
         Some(_) => Refusal::OtherTerm,
         None => Refusal::Unexplained,
     }
-}
-
-/// Returns true if the leader of this call has got, in the same term, the follower's answer to a
-/// snapshot up to this index.
-fn has_confirmed_snapshot(window: &Window<'_>, call: &Call<'_>, index: u64) -> bool {
-    let recording = window.recording;
-    recording.flights.all.iter().any(|flight| {
-        let has_arrived =
-            flight.end.is_some_and(|end| recording.events[end].action.peer() == Some(call.from));
-        has_arrived
-            && recording.request_of(flight).is_some_and(|it| {
-                (&it.kind, it.to, it.term, it.index)
-                    == (&MessageType::Snapshot, call.request.to, call.request.term, Some(index))
-            })
-    })
 }

@@ -40,7 +40,10 @@ pub(super) fn row(window: &Window<'_>) -> StallRow {
         Some(&leader) => window.row(Diagnosis::LeaderLasts { leader }, &lines(Leader), &[]),
         None => {
             let (diagnosis, quoted) = why_leaderless(window);
-            window.row(diagnosis, &lines(Candidate), &Vec::from_iter(quoted))
+            let is_answered = |call: &&Call<'_>| call.answer.is_some_and(|it| Some(it.0) == quoted);
+            let request = window.calls.iter().find(is_answered).map(|call| call.sent);
+            let both = Vec::from_iter(request.into_iter().chain(quoted));
+            StallRow { main_line: quoted, ..window.row(diagnosis, &lines(Candidate), &both) }
         }
     }
 }

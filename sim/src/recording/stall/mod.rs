@@ -46,6 +46,33 @@ pub struct StallRow {
     pub ticks: Vec<(Moment, u64)>,
     /// The positions of the events whose sources explain the row.
     lines: Vec<usize>,
+    /// The one among them that the headline is about.
+    main_line: Option<usize>,
+    /// For a follower that stays behind: its exchanges with the leader, in the order of time.
+    pub(super) repetitions: Vec<Repetition>,
+    /// The number of that follower, and the last indexes of its snapshot and of its log.
+    pub(super) follower_log: Option<(u64, [u64; 2])>,
+}
+
+/// Equal requests with equal replies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Repetition {
+    pub(super) exchange: Exchange,
+    pub(super) outcome: Outcome,
+    pub(super) count: usize,
+    /// The positions of the last request and of its reply.
+    pub(super) request: usize,
+    pub(super) reply: Option<usize>,
+}
+
+/// What became of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Outcome {
+    Unanswered,
+    Accepted,
+    AcceptedWithoutEntries,
+    Refused,
+    RefusedWithNewerTerm,
 }
 
 /// What a row has found. Peers have the user's numbers.
@@ -76,7 +103,7 @@ pub enum Diagnosis {
     Refused { exchange: Exchange, why: Refusal },
     Unanswered { exchange: Exchange },
     AcceptedInVain { exchange: Exchange },
-    NothingSent { leader: u64, follower: u64 },
+    StaysBehind { leader: u64, follower: u64 },
 
     EntriesApplied,
     NotCommitted { leader: u64, index: u64 },
@@ -95,14 +122,12 @@ pub struct Exchange {
     pub(super) index: Option<u64>,
 }
 
-/// What the follower's state says about a refusal.
+/// How a refused request relates to the follower's state. It does not say whose mistake that is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "`wording/stall.rs` has the sentences of each")]
 pub enum Refusal {
     LogEnds { last: u64 },
     OtherTerm,
-    NeedsSnapshot,
-    AfterOlderSnapshot { snapshot: u64 },
     BelowSnapshot { snapshot: u64 },
     AtSnapshot,
     NewerTerm,
@@ -138,6 +163,11 @@ impl StallRow {
     pub fn quoted<'a>(&self, recording: &'a Recording) -> Vec<(&'a Action, Quote)> {
         let quote = |line: &usize| Some((&recording.events[*line].action, recording.quote(*line)?));
         self.lines.iter().filter_map(quote).collect()
+    }
+
+    /// The line that did what the headline says.
+    pub fn main_quote(&self, recording: &Recording) -> Option<Quote> {
+        self.main_line.iter().chain(&self.lines).find_map(|line| recording.quote(*line))
     }
 
     pub(super) fn quotes(&self, recording: &Recording) -> Vec<Quote> {

@@ -151,9 +151,10 @@ impl<'a> Window<'a> {
         self.peer(number).voters.as_deref().unwrap_or(&self.recording.header.peers)
     }
 
-    /// Returns false for a Raft whose stage has no commands yet.
+    /// Returns false for a Raft that takes no commands yet.
     pub(super) fn has_commands(&self) -> bool {
-        stage::is_reached(self.recording.origin.stage, stage::REPLICATE)
+        let origin = &self.recording.origin;
+        !origin.elections_only && stage::is_reached(origin.stage, stage::REPLICATE)
     }
 
     /// Returns true if the window is long enough to expect work to be done.
@@ -181,7 +182,14 @@ impl<'a> Window<'a> {
             _ => 0,
         };
         let ticks = ticks.iter().map(|line| (self.recording.moment_of(*line), term(*line)));
-        StallRow { diagnosis, ticks: ticks.collect(), lines: lines.to_vec() }
+        StallRow {
+            diagnosis,
+            ticks: ticks.collect(),
+            lines: lines.to_vec(),
+            main_line: lines.first().copied(),
+            repetitions: Vec::new(),
+            follower_log: None,
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use super::stages;
 use crate::invariants::Evidence;
 use crate::recording::clients::Fault;
 use crate::recording::course::Course;
+use crate::recording::raftstore::RaftstoreRule;
 use crate::recording::wrong_message::wrong_message_behind;
 use crate::recording::{Action, Entry, Event, Finding, Recording, Sighting, Symptom, Vote};
 use crate::scenario::wording::{TextStyle, say};
@@ -43,6 +44,23 @@ pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> 
     message.advice_on_effect(recording, &usual, style)
 }
 
+/// [`advice_on`] in English, for a report that lists the wrong message among its facts.
+pub fn advice_after_facts(recording: &Recording, finding: &Finding) -> String {
+    let style = TextStyle::English;
+    let Some(message) = recording.wrong_messages.before(finding) else {
+        return advice_on(recording, finding, style);
+    };
+    let time = recording.time(message.moment.at_us, style);
+    let advice = format!("the message at {time}. Check {}", message.advice(recording, style));
+    match message.is_certain(recording) {
+        true => advice,
+        false => format!(
+            "{advice} If that is by design, check {}",
+            usual_advice(recording, finding, style)
+        ),
+    }
+}
+
 fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> String {
     use Symptom::*;
     let for_cause = |fault: &Fault| match recording.origin.stage {
@@ -59,6 +77,7 @@ fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> S
     };
     let of_tinykv = || for_dropped(recording, finding, style).or(for_tinykv(symptom, style));
     let of_course = if course == Course::TinyKv { of_tinykv() } else { None };
+    let of_course = for_leaders_entry(recording, finding, style).or(of_course);
     let of_course = of_course.or(stages::for_symptom(recording, symptom, style));
     let advice = match of_course.or_else(|| for_situation(recording, finding, style)) {
         Some(advice) => in_names_of(course, advice),
@@ -66,7 +85,7 @@ fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> S
     };
     match symptom {
         TwoLeaders | LeaderLacksEntry | CommitWithoutMajority | NoLeader | NoAgreement => {
-            advice + on_members(recording, style)
+            with_members(advice, recording, style)
         }
         VoteLost | TermLost | EntriesLost => advice + on_storage(recording, style),
         _ => advice,
@@ -162,6 +181,31 @@ fn for_situation(
     })
 }
 
+/// The advice for a finding about an entry that a leader has appended with another term than its own.
+fn for_leaders_entry(
+    recording: &Recording,
+    finding: &Finding,
+    style: TextStyle,
+) -> Option<&'static str> {
+    let (Sighting { moment, peer, .. }, index) = (&finding.sightings[1], finding.index?);
+    let term = peer.log.entry(index)?.term;
+    let mut change = recording.events_of(moment.events).iter();
+    let is_wrong = match finding.symptom {
+        Symptom::LogsDiffer | Symptom::TermsOutOfOrder => peer.state.term? != term,
+        // No leader has term 0.
+        Symptom::OldTermCommitted => term == 0,
+        _ => false,
+    };
+    let takes_snapshot = change.any(|line| matches!(line.action, Action::Snapshot { .. }));
+    (is_wrong && peer.leads() && !takes_snapshot).then(|| {
+        say!(
+            style,
+            &"how the leader appends an entry to its own log. It must give every new entry its currentTerm, whether that is a proposed command or a no-op.",
+            &"领导者向自己的日志追加条目的地方。无论是提议的命令还是空条目，每个新条目都必须带上领导者的 currentTerm。"
+        )
+    })
+}
+
 /// The advice for a command that has entered no log.
 fn for_dropped(recording: &Recording, finding: &Finding, style: TextStyle) -> Option<&'static str> {
     let Evidence::HasNotApplied { command, .. } = &finding.violation.evidence[1] else {
@@ -180,8 +224,16 @@ fn for_dropped(recording: &Recording, finding: &Finding, style: TextStyle) -> Op
     })
 }
 
+/// Adapts the advice on a failure that depends on the members which a peer counts.
+pub(super) fn with_members(advice: String, recording: &Recording, style: TextStyle) -> String {
+    match recording.raftstore_lines.iter().any(|(_, rule)| *rule == RaftstoreRule::MembersDiffer) {
+        true => RaftstoreRule::MembersDiffer.advice(style).into(),
+        false => advice + on_members(recording, style),
+    }
+}
+
 /// An addition to the advice on majorities. It is empty unless a TinyKV has changed its members.
-pub(super) fn on_members(recording: &Recording, style: TextStyle) -> &'static str {
+fn on_members(recording: &Recording, style: TextStyle) -> &'static str {
     if recording.course() != Course::TinyKv || recording.coverage.met.member_changes == 0 {
         return "";
     }

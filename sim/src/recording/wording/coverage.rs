@@ -70,7 +70,7 @@ impl Coverage {
                 &"specify the `members` field in raft-sim.fields",
                 &"请在 raft-sim.fields 中写出 `members` 字段的名字"
             ),
-            Logs | Commits if is_lab && !self.expects(missing) => {
+            Logs | Commits | Applies if is_lab && !self.expects(Logs) => {
                 say!(style, &"implement log replication first", &"实现日志复制之后才会有")
             }
             Terms | Roles | Logs | Commits if is_lab => say!(

@@ -4,9 +4,11 @@ pub(crate) mod advice;
 pub(crate) mod clients;
 pub(crate) mod coverage;
 mod events;
+pub(crate) mod facts;
 mod findings;
 mod messages;
 mod raftstore;
+mod raftstore_facts;
 mod stages;
 pub(crate) mod stall;
 

@@ -1,9 +1,11 @@
 //! The rows of a stall as sentences.
 
-use super::advice::{in_names_of, on_members};
+use super::advice::{in_names_of, with_members};
+use super::facts::with_place;
 use super::{known, listed, stages};
 use crate::recording::course::Course;
-use crate::recording::stall::{Diagnosis, Exchange, Refusal, Stall, StallRow};
+use crate::recording::source::Quote;
+use crate::recording::stall::{Diagnosis, Exchange, Outcome, Refusal, Repetition, Stall, StallRow};
 use crate::recording::{Action, Content, Recording};
 use crate::scenario::wording::{TextStyle, say};
 
@@ -34,7 +36,7 @@ impl Stall {
             Refused { exchange: Exchange { follower, .. }, .. }
             | Unanswered { exchange: Exchange { follower, .. } }
             | AcceptedInVain { exchange: Exchange { follower, .. } }
-            | NothingSent { follower, .. }
+            | StaysBehind { follower, .. }
             | CommitNotLearned { follower, .. } => {
                 say!(style, "peer {follower} never caught up", "节点 {follower} 一直没有跟上")
             }
@@ -139,8 +141,8 @@ impl Stall {
                     ),
                 }
             }
-            NothingSent { follower, .. } => {
-                say!(style, "Peer {follower} received no entries", "节点 {follower} 没有收到条目")
+            StaysBehind { follower, .. } => {
+                say!(style, "Peer {follower} is missing entries", "节点 {follower} 缺少条目")
             }
             EntriesApplied => {
                 say!(style, "All committed entries were applied", "已提交的条目都已应用")
@@ -172,19 +174,47 @@ impl Stall {
 }
 
 impl StallRow {
+    /// The headline, the fact that only this diagnosis has, and the advice. The fact may be empty.
+    fn texts(&self, style: TextStyle) -> Option<[String; 3]> {
+        match self.diagnosis {
+            Diagnosis::Refused { why, .. } => Some(refused(why, style)),
+            other => of_leaders(other, style).or_else(|| of_entries(other, style)),
+        }
+    }
+
+    /// The facts, a sentence each. `quote` gives the line to name for the event at a position.
+    fn facts(&self, quote: &dyn Fn(usize) -> Option<Quote>, style: TextStyle) -> Vec<String> {
+        let own = self.texts(style).map(|[_, fact, _]| fact).filter(|fact| !fact.is_empty());
+        let exchanges = self.repetitions.iter().map(|it| repetition(it, quote, style));
+        let log = self.follower_log.map(|(peer, range)| log_range(peer, range, style));
+        exchanges.chain(log).chain(own).collect()
+    }
+
+    /// The facts in English, for a report that has no room to quote their lines below them.
+    pub fn facts_with_places(&self, recording: &Recording) -> Vec<String> {
+        let style = TextStyle::English;
+        let mut facts = self.facts(&|line| recording.quote(line), style);
+        if self.diagnosis == Diagnosis::VotesRefused {
+            let quoted = self.quoted(recording).into_iter();
+            facts.extend(
+                quoted.map(|(it, quote)| with_place(&quoted_action(it, style), Some(&quote))),
+            );
+        }
+        facts.iter().map(|fact| in_names_of(recording.course(), fact)).collect()
+    }
+
     /// Explains the row. None if it has no trouble.
     pub fn explanation(&self, recording: &Recording, style: TextStyle) -> Option<Explanation> {
-        let texts = match self.diagnosis {
-            Diagnosis::Refused { exchange, why } => refused(exchange, why, style),
-            other => of_leaders(other, style).or_else(|| of_entries(other, style))?,
-        };
-        let [headline, facts, advice] = texts.map(|text| in_names_of(recording.course(), &text));
+        let [headline, _, advice] = self.texts(style)?;
+        let facts = self.facts(&|_| None, style).join(say!(style, &" ", &""));
+        let [headline, facts, advice] =
+            [headline, facts, advice].map(|text| in_names_of(recording.course(), &text));
         let is_tinykv = recording.course() == Course::TinyKv;
         let of_course = for_tinykv(self.diagnosis, style).filter(|_| is_tinykv);
         let of_course = of_course.or(stages::for_diagnosis(recording, self.diagnosis, style));
         let mut advice = of_course.map_or(advice, String::from);
         if counts_members(self.diagnosis) {
-            advice += on_members(recording, style);
+            advice = with_members(advice, recording, style);
         }
         let is_chosen = recording.stall.as_ref().is_some_and(|it| it.rows[it.chosen] == *self);
         if let Some(message) = recording.wrong_messages.behind_stall.as_ref().filter(|_| is_chosen)
@@ -204,7 +234,7 @@ fn counts_members(diagnosis: Diagnosis) -> bool {
             | VotesRefused
             | VotesUnanswered
             | NotCommitted { .. }
-            | NothingSent { .. }
+            | StaysBehind { .. }
     )
 }
 
@@ -264,7 +294,7 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             ),
         ],
         NobodyCampaigns => [
-            say!(style, "No election timer expires.", "选举定时器从不超时。"),
+            say!(style, "No peer starts an election.", "没有节点发起选举。"),
             say!(
                 style,
                 "The latest term has no leader, and no peer is requesting votes.",
@@ -406,95 +436,87 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
     })
 }
 
-fn request(
-    Exchange { leader, follower, is_snapshot, index }: Exchange,
-    style: TextStyle,
-) -> String {
+fn repetition(it: &Repetition, quote: &dyn Fn(usize) -> Option<Quote>, style: TextStyle) -> String {
+    let (Exchange { leader, follower, is_snapshot, index }, count) = (it.exchange, it.count);
     let index = known(index);
-    match is_snapshot {
-        true => say!(
+    let request = match it.outcome {
+        _ if is_snapshot => {
+            say!(style, "the snapshot up to entry {index}", "到条目 {index} 为止的快照")
+        }
+        Outcome::AcceptedWithoutEntries => {
+            say!(style, "no entries after prevLogIndex {index}", "接在条目 {index} 之后的空追加")
+        }
+        _ => say!(style, "prevLogIndex {index}", "接在条目 {index} 之后的追加"),
+    };
+    let times = if count == 1 { "Once".into() } else { format!("{count} times") };
+    let sends = say!(
+        style,
+        "{times}, peer {leader} sends {request}",
+        "节点 {leader} 发送了 {count} 次{request}"
+    );
+    let replies = match it.outcome {
+        Outcome::Unanswered => {
+            say!(style, "peer {follower} does not reply", "节点 {follower} 没有回复")
+        }
+        Outcome::Refused | Outcome::RefusedWithNewerTerm => {
+            say!(style, "peer {follower} rejects it", "节点 {follower} 拒绝了")
+        }
+        // The paper's reply to a snapshot has only a term.
+        _ if is_snapshot => say!(style, "peer {follower} replies", "节点 {follower} 回复了"),
+        _ => say!(style, "peer {follower} accepts it", "节点 {follower} 接受了"),
+    };
+    let sends = with_place(&sends, quote(it.request).as_ref());
+    let replies = with_place(&replies, it.reply.and_then(quote).as_ref());
+    say!(style, "{sends} and {replies}.", "{sends}，{replies}。")
+}
+
+fn log_range(peer: u64, [snapshot, last]: [u64; 2], style: TextStyle) -> String {
+    match snapshot {
+        0 => say!(
             style,
-            "Peer {leader} keeps sending peer {follower} the snapshot up to entry {index}.",
-            "节点 {leader} 一直向节点 {follower} 发送到条目 {index} 为止的快照。"
+            "Peer {peer} has no snapshot, and its log ends at entry {last}.",
+            "节点 {peer} 没有快照，日志止于条目 {last}。"
         ),
-        false => say!(
+        _ => say!(
             style,
-            "Peer {leader} keeps sending peer {follower} AppendEntries with prevLogIndex {index}.",
-            "节点 {leader} 一直向节点 {follower} 发送接在条目 {index} 之后的追加。"
+            "Peer {peer}'s snapshot ends at entry {snapshot}, and its log at entry {last}.",
+            "节点 {peer} 的快照止于条目 {snapshot}，日志止于条目 {last}。"
         ),
     }
 }
 
 #[expect(clippy::too_many_lines, reason = "a table")]
-fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
-    let (request, follower) = (request(exchange, style), exchange.follower);
-    let earlier = say!(style, "The leader does not back up far enough.", "领导者回退得不够远。");
-    let back_up = say!(
-        style,
-        "how the leader handles a rejection, and any conflict hint from the follower. nextIndex must decrease, below the leader's snapshot if necessary, and matchIndex must not prevent that: on success, compute matchIndex and nextIndex only from the request that was sent.",
-        "领导者处理拒绝的地方，以及跟随者在拒绝中给出的提示。nextIndex 必须变小，必要时要退到领导者的快照之前；matchIndex 不能挡住它：成功之后，matchIndex 和 nextIndex 都只能按请求实际带去的内容计算。"
-    );
-    match why {
-        Refusal::LogEnds { last } => [
-            earlier,
+fn refused(why: Refusal, style: TextStyle) -> [String; 3] {
+    let [headline, advice] = match why {
+        Refusal::LogEnds { .. } => [
             say!(
                 style,
-                "{request} Peer {follower}'s log ends at entry {last}, so the rejection is correct.",
-                "{request}节点 {follower} 的日志止于条目 {last}，所以它拒绝是对的。"
+                "AppendEntries starts beyond the end of the follower's log.",
+                "追加的起点超出了跟随者日志的末尾。"
             ),
-            back_up,
+            say!(
+                style,
+                "both sides. After a rejection and its conflict hint, nextIndex must decrease, until the leader sends its snapshot if necessary. The follower must store what it acknowledges. When the leader handles an InstallSnapshot reply or a success, it must set matchIndex from the request.",
+                "双方。收到拒绝及其提示后，nextIndex 必须变小，必要时直到领导者改发快照。跟随者必须存下自己确认的内容。领导者处理快照回复或成功回复时，matchIndex 必须取自对应的请求。"
+            ),
         ],
         Refusal::OtherTerm => [
-            earlier,
             say!(
                 style,
-                "{request} Peer {follower}'s entry at that index has a different term, so the rejection is correct.",
-                "{request}节点 {follower} 在该位置的条目任期不同，所以它拒绝是对的。"
-            ),
-            back_up,
-        ],
-        Refusal::NeedsSnapshot => [
-            say!(style, "The leader does not send its snapshot.", "领导者不发送快照。"),
-            say!(
-                style,
-                "{request} The leader's snapshot ends at that index, and peer {follower} is \
-                 missing that entry.",
-                "{request}领导者的快照正好止于该处，而节点 {follower} 没有这个条目。"
+                "The follower's entry at prevLogIndex has a different term.",
+                "跟随者在 prevLogIndex 处的条目任期不同。"
             ),
             say!(
                 style,
-                "how the leader decreases nextIndex after a rejection. nextIndex must be able to reach lastIncludedIndex, at which point the leader must send the snapshot.",
-                "领导者被拒绝后降低 nextIndex 的地方。它必须能降到 lastIncludedIndex，此时领导者必须发送快照。"
+                "both sides. After a rejection and its conflict hint, nextIndex must decrease, until the leader sends its snapshot if necessary. The follower must store what it acknowledges, and matchIndex must come from the request. If the leader's snapshot ends at that entry, check lastIncludedTerm.",
+                "双方。收到拒绝及其提示后，nextIndex 必须变小，必要时直到领导者改发快照。跟随者必须存下自己确认的内容，matchIndex 必须取自对应的请求。如果领导者的快照止于该条目，请检查 lastIncludedTerm。"
             ),
         ],
-        Refusal::AfterOlderSnapshot { snapshot } => [
-            say!(
-                style,
-                "The leader overestimates what its snapshot covered.",
-                "领导者以为快照带去了更多的条目。"
-            ),
-            say!(
-                style,
-                "{request} Peer {follower} has only acknowledged a snapshot up to entry \
-                 {snapshot}.",
-                "{request}节点 {follower} 只确认过到条目 {snapshot} 为止的快照。"
-            ),
-            say!(
-                style,
-                "how the leader handles an InstallSnapshot reply. Set matchIndex from the original request: the leader may have a newer snapshot by then.",
-                "领导者处理快照回复的地方。matchIndex 要取自被回复的那个请求：此时领导者可能已经有了更新的快照。"
-            ),
-        ],
-        Refusal::BelowSnapshot { snapshot } => [
+        Refusal::BelowSnapshot { .. } => [
             say!(
                 style,
                 "AppendEntries starts inside the follower's snapshot.",
                 "追加的起点在跟随者的快照之前。"
-            ),
-            say!(
-                style,
-                "{request} Peer {follower}'s snapshot ends at entry {snapshot}.",
-                "{request}节点 {follower} 的快照到条目 {snapshot} 为止。"
             ),
             say!(
                 style,
@@ -505,14 +527,8 @@ fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
         Refusal::AtSnapshot => [
             say!(
                 style,
-                "The peers disagree on the term of a snapshot's last entry.",
-                "节点对快照最后一个条目的任期看法不一。"
-            ),
-            say!(
-                style,
-                "{request} A snapshot ends at that entry, so it is committed and identical on all \
-                 peers.",
-                "{request}快照正好止于该条目，所以它已提交，对所有节点都相同。"
+                "The follower rejects AppendEntries at the end of its snapshot.",
+                "跟随者拒绝了紧接其快照的追加。"
             ),
             say!(
                 style,
@@ -521,11 +537,10 @@ fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
             ),
         ],
         Refusal::NewerTerm => [
-            say!(style, "The leader ignores a newer term.", "领导者无视更新的任期。"),
             say!(
                 style,
-                "{request} Every reply carries a newer term.",
-                "{request}每个回复都带有更新的任期。"
+                "The leader keeps sending after replies with a newer term.",
+                "回复带有更新的任期，领导者却继续发送。"
             ),
             say!(
                 style,
@@ -536,13 +551,8 @@ fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
         Refusal::HasTheEntry => [
             say!(
                 style,
-                "The follower rejects a valid AppendEntries.",
-                "跟随者拒绝了能接上的追加。"
-            ),
-            say!(
-                style,
-                "{request} Peer {follower} has that entry, with the same term.",
-                "{request}节点 {follower} 有该条目，任期也相同。"
+                "The follower rejects AppendEntries, although it has the preceding entry.",
+                "跟随者有前一个条目，却拒绝了追加。"
             ),
             say!(
                 style,
@@ -552,23 +562,23 @@ fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
         ],
         Refusal::Unexplained => [
             say!(style, "The same request is rejected repeatedly.", "同一个请求一再被拒绝。"),
-            request,
             say!(
                 style,
                 "why the follower rejects it, and what the leader changes after a rejection.",
                 "跟随者为什么拒绝，以及领导者被拒绝后改变了什么。"
             ),
         ],
-    }
+    };
+    [headline, String::new(), advice]
 }
 
 #[expect(clippy::too_many_lines, reason = "a table")]
 fn of_entries(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
     use Diagnosis::*;
     Some(match diagnosis {
-        Unanswered { exchange } => [
+        Unanswered { .. } => [
             say!(style, "The follower does not reply.", "跟随者不回复。"),
-            request(exchange, style),
+            String::new(),
             say!(
                 style,
                 "the follower's handler for that request. It must reply on every path, even if it already has the entries or the snapshot, and must not block forever.",
@@ -581,7 +591,7 @@ fn of_entries(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
                 "Requests succeed, but replication is stuck.",
                 "跟随者同意了，却没有任何进展。"
             ),
-            request(exchange, style),
+            String::new(),
             match exchange.is_snapshot {
                 true => say!(
                     style,
@@ -595,16 +605,16 @@ fn of_entries(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
                 ),
             },
         ],
-        NothingSent { leader, follower } => [
+        StaysBehind { leader, follower } => [
             say!(
                 style,
-                "The leader never sends a follower's missing entries.",
-                "领导者没有发送跟随者缺少的内容。"
+                "A follower's log stays behind the leader's.",
+                "跟随者的日志一直落后于领导者。"
             ),
             say!(
                 style,
-                "Peer {follower} is missing entries from peer {leader}, but never receives them.",
-                "节点 {follower} 缺少节点 {leader} 的条目，却一直收不到。"
+                "Peer {follower} is missing entries from peer {leader}.",
+                "节点 {follower} 缺少节点 {leader} 的条目。"
             ),
             say!(
                 style,
@@ -630,7 +640,11 @@ fn of_entries(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             ),
         ],
         CommitNotLearned { follower, index } => [
-            say!(style, "The follower does not learn of a commit.", "跟随者没有得知提交。"),
+            say!(
+                style,
+                "A follower's commit index stays behind the leader's.",
+                "跟随者的提交索引一直落后于领导者。"
+            ),
             say!(
                 style,
                 "The leader has committed entry {index}, and peer {follower} has that entry.",

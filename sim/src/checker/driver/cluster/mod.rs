@@ -207,6 +207,10 @@ impl<'a> Cluster<'a> {
         &mut self.peers[position(id)]
     }
 
+    pub(super) fn has_scenarios_of_0_5(&self) -> bool {
+        self.child.has_scenarios_of_0_5()
+    }
+
     /// Converts the simulator's id of a peer to the number that the child uses for that peer.
     pub(super) fn number(&self, id: u64) -> u64 {
         self.history.hello.peers[position(id)]

@@ -303,6 +303,27 @@ pub(super) fn append_below(cluster: &mut Cluster<'_>) -> Step {
     );
     cluster.release(|_| true);
     cluster.await_replies()?;
+    take_snapshot_unheard(cluster, leader, follower)?;
+    cluster.expect_all()?;
+    // The stages have `append-under-tail` for what follows.
+    if cluster.history.hello.stage.is_some() || cluster.has_scenarios_of_0_5() {
+        return Ok(());
+    }
+    let [leader, follower, other] = cluster.await_leader([1, 2, 3])?;
+    take_snapshot_unheard(cluster, leader, follower)?;
+    note!(
+        cluster,
+        "The next entry reaches only n{follower}, so its commit depends on that peer's reply.",
+        "下一个条目只到达节点 {follower}，能否提交取决于它的回复。"
+    );
+    cluster.lose(move |flight| flight.to == other && flight.has_entries());
+    cluster.write(leader, 1)?;
+    cluster.run_for(HEARTBEAT_US)?;
+    cluster.expect_all()
+}
+
+/// Lets a follower take a snapshot of entries that the leader does not know it to have.
+fn take_snapshot_unheard(cluster: &mut Cluster<'_>, leader: u64, follower: u64) -> Step {
     note!(
         cluster,
         "Replies from n{follower} are lost while it takes another snapshot.",
@@ -311,8 +332,7 @@ pub(super) fn append_below(cluster: &mut Cluster<'_>) -> Step {
     cluster.lose(move |flight| flight.from == follower && flight.is_answer());
     cluster.write(leader, 3)?;
     cluster.run_for(2 * HEARTBEAT_US)?;
-    cluster.take_snapshot(follower)?;
-    cluster.expect_all()
+    cluster.take_snapshot(follower)
 }
 
 pub(super) fn lost(cluster: &mut Cluster<'_>) -> Step {
