@@ -9,6 +9,7 @@ mod mistakes;
 mod mutants;
 mod one_verdict;
 mod pairs;
+mod places;
 mod released;
 mod tinykv;
 mod unfinished;

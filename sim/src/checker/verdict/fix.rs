@@ -86,7 +86,7 @@ impl Observation {
 
     /// Returns true if the run has the cause with this [key](Cause::key).
     pub fn shows(&self, key: &str) -> bool {
-        self.causes.iter().any(|cause| cause.key() == key)
+        self.causes.iter().any(|cause| cause.has_key(key))
     }
 
     /// The keys of the root causes of the failures that `counts` accepts.

@@ -152,8 +152,9 @@ impl Tracker {
             return;
         }
         let is_it =
-            |known: &&Known| known.baseline.key == cause.key() && !self.has_found(&known.name);
-        let (name, status) = match self.known.iter().find(is_it) {
+            |known: &&Known| cause.has_key(&known.baseline.key) && !self.has_found(&known.name);
+        let known = self.known.iter().filter(is_it).min_by_key(|it| it.baseline.key != cause.key());
+        let (name, status) = match known {
             Some(known) if known.is_fixed => (known.name.clone(), Status::New),
             Some(known) => (known.name.clone(), Status::StillThere),
             None => (self.new_name(cause), Status::New),
