@@ -127,7 +127,8 @@ mod with_go {
             "Snapshot(index int, snapshot []byte) {",
             "Snapshot(index int, snapshot []byte) { if index > 0 { return }",
         );
-        let text = lab(&[never_compacts]).run("check src/raft --run ^late- --count 1", 0);
+        let text = lab(&[never_compacts])
+            .run("check src/raft --run ^late-(append|answer|vote|snapshot)$ --count 1", 0);
         assert_has(assert_last_screen_fits(&text), &["Not reached   late-snapshot"]);
     }
 

@@ -28,11 +28,14 @@ impl Checker<'_> {
         Races { unfinished, runs, found: found.count(), not_checked }
     }
 
+    /// The names of the known causes that have this status now.
+    fn retried_with(&self, status: Status) -> Vec<String> {
+        let known = self.retried.iter().filter(|it| self.status_of(it) == status);
+        known.map(|it| it.name.clone()).collect()
+    }
+
     pub(super) fn report(self) -> u8 {
-        let [fixed, not_seen] = [Status::Fixed, Status::NotSeen].map(|status| {
-            let known = self.retried.iter().filter(|it| self.status_of(it) == status);
-            Vec::from_iter(known.map(|it| it.name.clone()))
-        });
+        let [fixed, not_seen] = [Status::Fixed, Status::NotSeen].map(|it| self.retried_with(it));
         let races = self.races();
         let Self { args, code, out, mut summary, tracker, results, listed, .. } = self;
         let tracker = tracker.borrow();
@@ -74,8 +77,7 @@ impl Checker<'_> {
         if let Some(file) = conclusion.listed.get(shown).and_then(|it| it.file.as_deref()) {
             out.open_instead(file);
         }
-        let not_reached = results.iter().filter_map(|it| it["not_reached"].as_array()).flatten();
-        let not_reached = not_reached.filter_map(Value::as_str).map(String::from).collect();
+        let not_reached = not_reached_in(&results);
         let mut json = conclusion.json.take();
         (json["causes"], json["searches"]) = (json!(conclusion.causes), results.into());
         (json["fixed"], json["not_seen"]) = (json!(fixed), json!(not_seen));
@@ -103,6 +105,11 @@ impl Checker<'_> {
         screen.say(args.verbose, out);
         screen.conclusion.verdict.exit_code()
     }
+}
+
+fn not_reached_in(searches: &[Value]) -> Vec<String> {
+    let names = searches.iter().filter_map(|it| it["not_reached"].as_array()).flatten();
+    names.filter_map(Value::as_str).map(String::from).collect()
 }
 
 /// The test or scenario that shows a cause most reliably.
