@@ -51,6 +51,8 @@ pub(crate) trait Listener {
     fn seeds_to_confirm(&self, found: &Found) -> Vec<u64>;
     /// Prints the causes that are new.
     fn announce(&mut self, found: &Found);
+    /// Prints only those that have shown in each rerun of some scenario.
+    fn announce_confirmed(&mut self, found: &Found);
 }
 
 /// Further runs of one test or scenario.
@@ -140,6 +142,10 @@ impl Summary {
 
     pub(crate) fn seeds_to_confirm(&self) -> Vec<u64> {
         self.listener.iter().flat_map(|it| it.borrow().seeds_to_confirm(&self.causes)).collect()
+    }
+
+    pub(crate) fn announce_confirmed(&self) {
+        self.listener.iter().for_each(|it| it.borrow_mut().announce_confirmed(&self.causes));
     }
 
     pub(crate) fn announce(&self) {

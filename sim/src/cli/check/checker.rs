@@ -366,13 +366,7 @@ impl<'a> Checker<'a> {
         let (candidates, start) = (self.tracker.borrow().reproducers(cause), Instant::now());
         let mut measured = Vec::new();
         for reproducer in candidates.into_iter().take(REPRODUCERS_TRIED) {
-            let always_fails = self
-                .tracker
-                .borrow()
-                .observations(&reproducer)
-                .iter()
-                .all(|it| it.shows(&cause.key()));
-            if cause.is_unit_test() && always_fails {
+            if cause.is_unit_test() && self.tracker.borrow().always_shows(&reproducer, cause) {
                 return Some(reproducer);
             }
             self.rerun(&reproducer, RERUNS, time.saturating_sub(start.elapsed()), true);

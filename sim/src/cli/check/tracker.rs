@@ -125,6 +125,16 @@ impl Listener for Tracker {
         }
         self.say_new_unit_test();
     }
+
+    fn announce_confirmed(&mut self, found: &Found) {
+        for cause in found.found() {
+            if self.is_due(cause)
+                && self.reproducers(cause).iter().any(|it| self.always_shows(it, cause))
+            {
+                self.name(cause);
+            }
+        }
+    }
 }
 
 impl Tracker {
@@ -255,6 +265,10 @@ impl Tracker {
                 == (seed, of.command, &of.package, &of.test)
         };
         self.runs.iter().find(is_it).map(|run| &run.outcome.observation)
+    }
+
+    pub(super) fn always_shows(&self, reproducer: &Reproducer, cause: &Cause) -> bool {
+        self.observations(reproducer).iter().all(|it| it.shows(&cause.key()))
     }
 
     pub(super) fn observations(&self, of: &Reproducer) -> Vec<&Observation> {

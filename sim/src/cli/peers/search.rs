@@ -227,13 +227,18 @@ impl Search<'_> {
         self.failed += u64::from(Failure::of(&run.recording).is_some());
         let is_slow = run.defect.as_ref().is_some_and(Defect::is_slow);
         let name = &name_of(&run.stored.plan).to_owned();
+        let is_first_round = name != RANDOM && run.stored.plan.seed() == 0;
         add_to_summary(run, self.subject, self.summary);
         let seeds = self.summary.seeds_to_confirm();
         if !is_slow && !seeds.is_empty() {
             let reruns = Reruns { name, seeds, deadline: None, needs_recording: true };
             rerun(self.subject, &reruns, self.summary);
         }
-        self.summary.announce();
+        // A cause that shows here by chance may have a scenario of its own, which can prove its fix.
+        match is_first_round {
+            true => self.summary.announce_confirmed(),
+            false => self.summary.announce(),
+        }
         Ok(())
     }
 }
