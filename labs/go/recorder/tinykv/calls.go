@@ -142,6 +142,10 @@ func (p *recCalledPeer) begin(call *recTestCall) {
 		if m, ok := argument.(pb.Message); ok {
 			content := recContentOf(&m, m.From, m.To)
 			call.arguments[i], call.sender, p.withMessage = content.text("from", m.From), recCalls.senders[content], call
+			// Without a sender, the recording has no line for it.
+			if m.From == 0 {
+				RecTester(`"do":"note","text":"The test gives peer %d this message: %s."`, recID.number(p.raft), call.arguments[i])
+			}
 		}
 	}
 }
@@ -291,4 +295,27 @@ func recContains(names []string, wanted string) bool {
 		}
 	}
 	return false
+}
+
+func (f *recField) name() string {
+	name := strings.Split(f.names, "|")[0]
+	return name[strings.LastIndex(name, ".")+1:]
+}
+
+func recContentOf(m *pb.Message, from, to uint64) recMessage {
+	return (&recReader{numberOf: func(id uint64) uint64 { return id }}).content(m, from, to)
+}
+
+// text has the names of eraftpb.proto, and leaves out the fields that are 0.
+func (m recMessage) text(direction string, peer uint64) string {
+	text, names := m.kind.String(), []string{" " + direction, ", term", ", index", ", log_term", ", entries", ", commit"}
+	for i, value := range []uint64{peer, m.term, m.index, m.logTerm, uint64(m.entries), m.commit} {
+		if value != 0 {
+			text += fmt.Sprint(names[i], " ", value)
+		}
+	}
+	if m.reject {
+		text += ", reject"
+	}
+	return text
 }

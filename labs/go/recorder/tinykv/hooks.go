@@ -2,7 +2,16 @@
 
 package raft
 
-import "reflect"
+import (
+	"os"
+	"reflect"
+)
+
+// recIsOff is true while `raft-sim check` only asks whether a unit test passes.
+var recIsOff = os.Getenv("RAFT_SIM_UNRECORDED") != ""
+
+// As under `raft-sim peers`, no call is then recorded.
+func init() { recIsDriven = recIsOff }
 
 // RecTester records an action of the tester: the fields of a line, as for fmt.Sprintf.
 func RecTester(format string, values ...interface{}) {

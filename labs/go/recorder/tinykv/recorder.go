@@ -52,27 +52,22 @@ var RecDescribe = func(data []byte) string { return string(data) }
 // recGivenFile is set by `raft-sim record`, which runs one test and adds more hooks.
 var recGivenFile = os.Getenv("RAFT_RECORDING")
 
-// recIsOff is true while `raft-sim check` only asks whether a unit test passes.
-var recIsOff = os.Getenv("RAFT_SIM_UNRECORDED") != ""
-
 var recBytesMax = 64 << 20 // ends the recording of an endless loop
 var recIsDriven bool       // true under `raft-sim peers`, which calls the reader itself and needs no file
 
 // rec is the recording of the running test.
 var rec struct {
 	sync.Mutex
-	file       *os.File
-	size       int // of the file, in bytes
-	test       string
-	hasClock   bool // true under raftstore; the unit tests count steps
-	hasMembers bool // true in a test that may change the members
-	start      time.Time
-	at, caseAt int64
-	lastID     int64
-	group      *recGroup
-	isolated   map[uint64]bool
-
-	isAskingLog bool // true while the reader calls the student's LastIndex
+	file               *os.File
+	size               int // of the file, in bytes
+	test               string
+	hasClock           bool // true under raftstore; the unit tests count steps
+	hasMembers         bool // true in a test that may change the members
+	start              time.Time
+	at, caseAt, lastID int64
+	group              *recGroup
+	isolated           map[uint64]bool
+	isAskingLog        bool // true while the reader calls the student's LastIndex
 }
 
 // A recGroup is the peers of one Raft. Under `raft-sim`, each region of the raftstore has its own.
@@ -102,7 +97,7 @@ type recPeer struct {
 
 // recCall runs before a method of the student, and its result after it. m may be nil.
 func recCall(r *Raft, m *pb.Message) func() {
-	if recIsDriven || recIsOff || r == nil || recLog.path != nil && !recLog.in(r).IsValid() { // newRaft is not written yet
+	if recIsDriven || r == nil || recLog.path != nil && !recLog.in(r).IsValid() { // newRaft is not written yet
 		return func() {}
 	}
 	rec.Lock()
@@ -280,8 +275,6 @@ func (p *recPeer) input(m *pb.Message) {
 		recEvent(`%s"do":"note","text":"Peer %d is asked to transfer leadership to peer %d."`, p.group.field, p.id, content.from)
 	case m.From != 0:
 		p.receive(content)
-	case !rec.hasClock:
-		recEvent(`"do":"note","text":"The test gives peer %d this message: %s."`, p.id, content.text("from", 0))
 	}
 }
 
@@ -425,12 +418,7 @@ func (f *recField) complaint() string {
 		return fmt.Sprintf("the named field is missing: Raft has no field `%s` with a suitable type for `%s`.", f.names, f.key)
 	}
 	return fmt.Sprintf("%s are not recorded because Raft has no field that looks like `%s`. Specify the field in "+
-		"raft-sim.fields, next to your raft.go: `%s = NAME`.", f.without, f.name(), f.key)
-}
-
-func (f *recField) name() string {
-	name := strings.Split(f.names, "|")[0]
-	return name[strings.LastIndex(name, ".")+1:]
+		"raft-sim.fields, next to your raft.go: `%s = NAME`.", f.without, strings.Split(f.names, "|")[0], f.key)
 }
 
 // in returns the field of a Raft. The result is invalid if the field is missing or behind nil.
@@ -757,34 +745,15 @@ type recMessage struct {
 	reject                                 bool
 }
 
-func recContentOf(m *pb.Message, from, to uint64) recMessage {
+func (r *recReader) content(m *pb.Message, from, to uint64) recMessage {
 	content := recMessage{m.MsgType, from, to, m.Term, m.Index, m.LogTerm, m.Commit, len(m.Entries), m.Reject}
 	if m.Snapshot != nil && m.Snapshot.Metadata != nil {
 		content.index, content.logTerm = m.Snapshot.Metadata.Index, m.Snapshot.Metadata.Term
 	}
-	return content
-}
-
-func (r *recReader) content(m *pb.Message, from, to uint64) recMessage {
-	content := recContentOf(m, from, to)
 	if m.MsgType == pb.MessageType_MsgTransferLeader {
 		content.from = r.numberOf(m.From) // a follower passes it on as it is
 	}
 	return content
-}
-
-// text has the names of eraftpb.proto, and leaves out the fields that are 0.
-func (m recMessage) text(direction string, peer uint64) string {
-	text, names := m.kind.String(), []string{" " + direction, ", term", ", index", ", log_term", ", entries", ", commit"}
-	for i, value := range []uint64{peer, m.term, m.index, m.logTerm, uint64(m.entries), m.commit} {
-		if value != 0 {
-			text += fmt.Sprint(names[i], " ", value)
-		}
-	}
-	if m.reject {
-		text += ", reject"
-	}
-	return text
 }
 
 func (m recMessage) isResponse() bool { return strings.HasSuffix(m.kind.String(), "Response") }
