@@ -169,7 +169,7 @@ impl Body {
         let letters = word.trim_end_matches(|c: char| c.is_ascii_digit() || c == '′');
         let is_symbol = word.starts_with('?')
             || word.starts_with("..")
-            || matches!(letters.as_bytes(), [b'a'..=b'z' | b'A'..=b'Z']);
+            || matches!(letters.parse(), Ok('a'..='z' | 'A'..='Z' | 'α'..='ω'));
         let is_alike = self.entries().all(|entry| bracket(&entry.text) == bracket(item));
         let is_box = is_box(item) && self.entries().next().is_some();
         let has_number = bracket(item).is_some() && outside(item).any(|(_, c)| c.is_ascii_digit());
@@ -185,7 +185,7 @@ impl Body {
         let has_labels = self.entries().any(has_label);
         let is_entry = |(at, item): (usize, &Item<'_>)| {
             let is_labelled =
-                at > 0 && (has_index_label(all[at - 1].text) || all[at - 1].text == "=");
+                at > 0 && (has_index_label(all[at - 1].text) || at > 1 && all[at - 1].text == "=");
             let content = group(item.text).map_or(item.text, |(_, content)| content);
             starts_with_digit(content.trim_start_matches('-')) && !is_labelled
                 || has_labels && Entry::of(item.text).as_ref().is_some_and(has_label)
@@ -194,7 +194,9 @@ impl Body {
         let are_in_brackets = self.entries().next().is_some_and(|it| group(&it.text).is_some());
         let is_like_entries =
             |(_, item): &(usize, &Item<'_>)| !are_in_brackets || group(item.text).is_some();
-        if all.iter().enumerate().filter(is_like_entries).any(is_entry) {
+        // In `1 2  2 entries behind`, the last number belongs to the words.
+        let is_unit = text.starts_with("entr") && !are_in_brackets && self.entries().count() > 1;
+        if is_unit || all.iter().enumerate().filter(is_like_entries).any(is_entry) {
             self.problem = all.first().map(|word| Problem::no_term(word.text));
         }
     }
@@ -220,8 +222,9 @@ pub(super) fn is_assignment(word: &str) -> bool {
 }
 
 /// Returns true for `[new]`, which may be an entry after `[1]`, unlike `[leader]`.
-fn is_box(item: &str) -> bool {
-    matches!(group(item), Some(('[', word)) if !describes_peer(word) && !is_down_mark(word) && !is_filler(word))
+pub(super) fn is_box(item: &str) -> bool {
+    let Some(('[', word)) = group(item) else { return false };
+    !describes_peer(word) && !is_down_mark(word) && !is_filler(word)
 }
 
 /// Returns true for `term=2, cmd=x`, which is one entry.

@@ -1,11 +1,11 @@
-//! Tables with one column for each peer.
+//! Tables whose columns are not all entries: one for each peer, or one for a variable.
 
 use std::ops::Range;
 
 use super::entry::Entry;
 use super::layout::Numbered;
-use super::line::Line;
-use super::name::{Keyword, Name};
+use super::line::{Delimiter, Line};
+use super::name::{Keyword, Name, is_noun};
 use super::report::{ParseError, Problem, Reading};
 use super::tokens::{counts_up, is_filler, items, plain, separator_of, split_outside};
 
@@ -31,7 +31,11 @@ pub(super) fn turn_into_lines(texts: &mut Vec<Numbered>) -> Result<Option<Readin
         if !has_separator && rows.iter().any(|it| it.len() != names.len()) {
             return Err(Problem::Columns.at(number));
         }
-        if rows.iter().any(|row| row.iter().skip(names.len()).any(|cell| !cell.is_empty())) {
+        let has_names =
+            rows[0].iter().any(|it| Entry::of(it).is_none() && Name::new(it).is_label());
+        if has_names
+            || rows.iter().any(|row| row.iter().skip(names.len()).any(|cell| !cell.is_empty()))
+        {
             return Err(Problem::TwoReadings.at(number));
         }
         // Only a role or a column of indexes tells `S1,S2` from the header `Entry 1,Entry 2`.
@@ -59,7 +63,6 @@ pub(super) fn turn_into_lines(texts: &mut Vec<Numbered>) -> Result<Option<Readin
 /// # Errors
 /// A word stands above each column of logs without names, so the columns may be the peers.
 pub(super) fn check_names(peers: &[Line], texts: &[Line]) -> Result<(), ParseError> {
-    let separator = |line: &Line| separator_of(&plain(&line.text));
     let has_names = |line: &&Line| {
         let names = cells(&line.text);
         peers.iter().all(|it| it.name.text.is_empty() && it.numbers().len() <= names.len())
@@ -69,6 +72,52 @@ pub(super) fn check_names(peers: &[Line], texts: &[Line]) -> Result<(), ParseErr
     let above =
         texts.iter().rfind(|it| it.number < peers[0].number && !it.is_comment && !it.has_full_stop);
     above.filter(has_names).map_or(Ok(()), |it| Err(Problem::TwoReadings.at(it.number)))
+}
+
+/// # Errors
+/// The numbers of the logs stand under unlike headings, such as `currentTerm` and `entry 1`.
+pub(super) fn check_headings(peers: &[Line], lines: &[Line]) -> Result<(), ParseError> {
+    let above = lines.iter().rfind(|it| it.number < peers[0].number && !it.is_comment);
+    let Some(header) = above.filter(|it| !it.has_full_stop && !it.text.starts_with("||")) else {
+        return Ok(());
+    };
+    // Without separators, only a corner such as `Node` tells a header from a title.
+    let has_corner =
+        header.name.words.first().is_some_and(|it| is_noun(it) || it == "name" || it == "id");
+    let is_drawn = has_corner && header.text.contains("  ") && header.name.words.len() > 1;
+    let split = match separator(header) {
+        _ if is_drawn && header.name_cells.is_empty() => drawn_cells,
+        None if !has_corner || header.name.keyword.is_none() => return Ok(()),
+        _ => cells,
+    };
+    let is_in_table = |it: &&Line| {
+        let is_row = it.delimiter != Delimiter::Colon && separator(it) == separator(header);
+        !it.body.is_list && (is_row || separator(header).is_none())
+    };
+    let rows = Vec::from_iter(peers.iter().filter(is_in_table).map(|it| split(&it.text)));
+    let headings = split(&header.text);
+    let is_entry = |cell: &String| items(cell).first().and_then(|it| Entry::of(it.text)).is_some();
+    let has_entries = |at: &usize| rows.iter().any(|row| row.get(*at).is_some_and(is_entry));
+    let mut used = Vec::from_iter((1..headings.len()).filter(has_entries).map(|at| &*headings[at]));
+    while used.pop_if(|it| it.is_empty()).is_some() {}
+    let is_numbered = |it: &&str| it.len() == 1 || it.contains(char::is_numeric);
+    let are_alike = used.iter().all(is_numbered)
+        || used.iter().all(|it| *it == used[0])
+        || used[0].to_ascii_lowercase().starts_with("first");
+    if are_alike { Ok(()) } else { Err(Problem::Headings.at(header.number)) }
+}
+
+fn separator(line: &Line) -> Option<char> {
+    separator_of(&plain(&line.text))
+}
+
+fn drawn_cells(text: &str) -> Vec<String> {
+    text.replace('|', "  ")
+        .split("  ")
+        .map(str::trim)
+        .filter(|it| !it.is_empty())
+        .map(String::from)
+        .collect()
 }
 
 fn cells(text: &str) -> Vec<String> {

@@ -1,15 +1,12 @@
 //! The answers use only terms. These checks refuse logs that anything else tells apart.
 
-use super::body::is_assignment;
+use super::body::{is_assignment, is_box};
 use super::entry::Entry;
 use super::line::Line;
 use super::name::{Name, describes_peer};
 use super::report::{ParseError, Problem};
-use super::tokens::{is_number, items, plain};
+use super::tokens::{is_number, items, means_nothing, plain};
 use crate::what_if::logs::{Log, common_length};
-
-/// What programs and people write into a cell without an entry.
-const NO_ENTRY: [&str; 7] = ["n/a", "na", "nan", "null", "nil", "none", "missing"];
 
 /// # Errors
 /// A word before the terms stands in a column in which another log has an entry.
@@ -30,34 +27,47 @@ pub(super) fn check_starts(peers: &[Line]) -> Result<(), ParseError> {
 pub(super) fn read_ends(peers: &mut [Line]) -> Result<(), ParseError> {
     let has_commands = peers.iter().any(|line| line.body.has_commands);
     let last = peers.iter().filter_map(|it| it.body.cells.iter().rposition(Option::is_some)).max();
-    for Line { number, body, .. } in peers {
+    for Line { number, text: written, name, body, .. } in peers {
         // A single entry does not show that commands follow the terms.
         let lacks_command = has_commands && body.entries().count() == 1 && body.word_cell.is_none();
         let has_only_terms = !body.has_commands && body.entries().all(is_bare);
-        if let Some(text) = body.remarks.first().filter(|_| has_only_terms).cloned() {
-            let is_write = is_assignment(&text) && !describes_peer(&text);
-            if lacks_command || is_write && !body.is_list {
-                body.add_command(&text);
-            }
+        let is_command = |(at, text): &(usize, &String)| {
+            let is_write = is_assignment(text) && !describes_peer(text) && !body.is_list;
+            // `2[noop]`
+            let is_attached = is_box(text)
+                && written.split(*text).next().is_some_and(|it| it.ends_with(char::is_numeric));
+            *at == 0 && (lacks_command || is_write || is_attached)
+                || Name::new(text).begins_as_command()
+        };
+        let command = body.remarks.iter().enumerate().find(is_command).map(|it| it.1.clone());
+        if let Some(text) = command.filter(|_| has_only_terms) {
+            body.add_command(&text);
         }
-        let in_column = body
-            .word_cell
-            .as_ref()
-            .filter(|(at, word)| Some(*at) <= last && !Name::read(word).0.has_role());
+        let in_column =
+            body.word_cell.as_ref().filter(|(at, word)| Some(*at) <= last && !describes_peer(word));
         let stray = body.stray.as_ref().filter(|_| !lacks_command).or(in_column.map(|it| &it.1));
-        if let Some(word) = stray.filter(|it| !NO_ENTRY.contains(&&*it.to_ascii_lowercase())) {
+        if let Some(word) = stray
+            .filter(|it| !(means_nothing(it) || name.text.is_empty() && Name::new(it).names_peer()))
+        {
             return Err(Problem::no_term(word).at(*number));
         }
     }
     Ok(())
 }
 
-/// If the line below each log has a word for each entry, these words are the commands.
+/// If the text below or beside each log has a word for each entry, these words are the commands.
 pub(super) fn read_rows(peers: &mut [Line], texts: &[Line]) {
     let commands = |peer: &Line| {
-        let below = texts.iter().find(|it| it.number == peer.number + 1 && !it.is_comment)?;
+        let is_beside = |it: &Line| it.number == peer.number && it.name.begins_as_command();
+        let below = texts
+            .iter()
+            .find(|it| is_beside(it) || it.number == peer.number + 1 && !it.is_comment)?;
         let text = Some(plain(&below.text)).filter(|it| !describes_peer(it))?;
-        let words = Vec::from_iter(items(&text).iter().map(|it| it.text.to_owned()));
+        let words = Vec::from_iter(
+            items(text.split_once(": ").map_or(&text, |it| it.1))
+                .iter()
+                .map(|it| it.text.to_owned()),
+        );
         let label = words.len().checked_sub(peer.numbers().len()).filter(|it| *it <= 1)?;
         Some(words[label..].to_vec())
     };
@@ -66,6 +76,15 @@ pub(super) fn read_rows(peers: &mut [Line], texts: &[Line]) {
     for (peer, row) in peers.iter_mut().zip(rows.unwrap_or_default()) {
         peer.body.cells.iter_mut().flatten().zip(row).for_each(|(it, word)| it.command += &word);
     }
+}
+
+/// # Errors
+/// A legend such as `(term, value)` says that the term comes first, but another number was read.
+pub(super) fn check_legend(peers: &[Line], texts: &[Line], logs: &[Log]) -> Result<(), ParseError> {
+    let is_legend = |text: &str| ["(term,", "term:v", "term:c"].iter().any(|it| text.contains(it));
+    let has_legend = texts.iter().any(|it| is_legend(&it.text.to_ascii_lowercase()));
+    let other = peers.iter().zip(logs).find(|(it, log)| has_legend && !it.numbers().ends_with(log));
+    other.map_or(Ok(()), |(it, _)| Err(Problem::Groups.at(it.number)))
 }
 
 /// # Errors
@@ -100,6 +119,7 @@ fn differ(one: &Entry, other: &Entry) -> bool {
 }
 
 fn is_bare(entry: &Entry) -> bool {
-    let is_term = entry.is_number() || is_number(entry.text.trim_matches(['t', 'T', ':']));
+    let is_term = entry.is_number()
+        || is_number(entry.text.trim_start_matches("term ").trim_matches(['t', 'T', ':']));
     is_term && entry.command.is_empty()
 }

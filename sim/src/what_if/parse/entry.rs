@@ -66,11 +66,12 @@ impl Entry {
         group(&self.text).map(|(bracket, _)| bracket).filter(|_| !self.is_number())
     }
 
-    fn has_term_in_brackets(&self) -> bool {
+    fn has_other_term(&self) -> bool {
         let text = [&*self.text, &self.command].concat();
         let rest = text.trim_start_matches(|c: char| !c.is_ascii_digit());
         let inner = rest.find(['(', '[']).and_then(|at| Self::of(&rest[at..]));
-        inner.is_some_and(|it| it.get(Field::Term).or(it.get(Field::T)).is_some())
+        let term = inner.and_then(|it| it.get(Field::Term).or(it.get(Field::T)));
+        term.is_some_and(|it| it != self.first_number())
     }
 
     fn bare_numbers(&self) -> usize {
@@ -146,7 +147,7 @@ pub(super) fn term_and_index(
     let has_only_indexes = matches!(&bare[..], [only] if is_index(only))
         && logs.iter().filter_map(|log| log.first()).all(|it| it.first_number() == 1)
         && logs.iter().any(is_boxed);
-    if let Some(at) = position(&|it| differs(it) || has_only_indexes || it.has_term_in_brackets()) {
+    if let Some(at) = position(&|it| differs(it) || has_only_indexes || it.has_other_term()) {
         return Err((at, Problem::Groups));
     }
     // Each test rules out fields, unless it would rule out all.

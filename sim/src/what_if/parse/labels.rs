@@ -1,6 +1,6 @@
 //! What the name of each line says, given the names of the others.
 
-use self::Label::{Doubtful, Odd, Peer, Plain, Repeated, Text, Title, Unnamed};
+use self::Label::{Doubtful, Odd, Peer, Plain, Repeated, Several, Text, Title, Unnamed};
 use super::line::Content::{List, Number};
 use super::line::{Delimiter, Line};
 use super::name::Keyword::{Answer, Corner, Total, Variable};
@@ -22,6 +22,8 @@ pub(super) enum Label {
     Doubtful,
     /// A peer that has its log in another line: `S1 sends`.
     Repeated,
+    /// More than one peer: `S1, S2`.
+    Several,
     /// Only reserved words: `Question`, `Server`.
     Title,
     /// A variable, a total, a comment, or the heading of an unnamed log.
@@ -52,6 +54,8 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
     let model = &logs[0].name;
     let are_unnamed =
         logs.iter().all(|it| it.name == *model) && (model.is(Corner) || model.is(Variable));
+    // Otherwise `i` stands for the index.
+    let is_i_followed = lines.iter().any(|it| it.name.words == ["ii"] || it.name.words == ["j"]);
     let label = |(at, line @ Line { name, .. }): (usize, &Line)| {
         let is_alike = line.delimiter == delimiter;
         let is_plain = !are_labelled && !are_unnamed && (is_alike || name.is_plain_word());
@@ -64,15 +68,30 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
         match name.keyword {
             _ if line.is_comment => Text,
             _ if are_unnamed && name == model => Unnamed,
+            // `Crashed: S2`
+            _ if name.text.is_empty()
+                && line.is_row()
+                && line.body.is_down
+                && !line.text.starts_with(':') =>
+            {
+                Repeated
+            }
             // The table's editor writes a new peer like this.
-            _ if name.text.is_empty() && line.delimiter == Delimiter::Colon => Peer,
+            _ if name.text.is_empty()
+                && line.delimiter == Delimiter::Colon
+                && (line.has_entry() || line.is_blank()) =>
+            {
+                Peer
+            }
             _ if name.text.is_empty() => Odd,
             // `term (L)` and `term (F)`
             Some(Variable) if name.words == model.words && name.text.ends_with(')') => Plain,
             Some(Total) if logs.iter().all(|it| it.number <= line.number) => Text,
             _ if line.is_variable() || has_owner[at] && line.is_state() => Text,
             _ if has_owner[at] => Repeated,
+            _ if line.has_log() && line.name_cells.is_empty() && name.names_several() => Several,
             _ if are_unnamed && !line.has_entry() && !line.has_terms() => Text,
+            _ if name.words == ["i"] && is_i_followed => Peer,
             _ if line.is_state() && (ids[at].is_none() || has_field(&name.words)) => Doubtful,
             // `x=1` or `n = 3` beside `a: 1 1`
             _ if is_assignment && !logs[0].text.contains('=') => Doubtful,
@@ -84,9 +103,8 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
             _ if is_reserved => Title,
             Some(Answer) => Doubtful,
             _ if name.begins_as_answer() => Odd,
-            _ if is_plain || name.has_role_or_noun() && is_alike || is_lone_id(lines, line) => {
-                Plain
-            }
+            _ if is_plain || is_lone_id(lines, line) => Plain,
+            _ if name.has_role_or_noun() && is_alike && line.numbers().is_sorted() => Plain,
             _ => Odd,
         }
     };
@@ -154,7 +172,10 @@ fn has_owner(lines: &[Line], ids: &[Option<String>], at: usize) -> bool {
     let is_same_peer = |other: usize| {
         let owner = &lines[other].name;
         // `10.0.0.1` and `10.0.0.2` differ after their id, as do `7(a)` and `7(b)`.
-        let goes_on = name != owner && (name.words.len() > 2 || name.text.ends_with(')'));
+        let has_parts = name.words != owner.words
+            && (name.words.len() > 2 || !name.text.contains(' ') || name.pattern() == "a0");
+        let has_letter = matches!(name.text.as_bytes(), [.., b'(', b'a'..=b'z', b')']);
+        let goes_on = has_parts || has_letter && name != owner;
         match &ids[at] {
             None if name == owner => other < at && is_own,
             None => name.extends(owner),

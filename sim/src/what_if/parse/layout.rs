@@ -108,6 +108,10 @@ pub(super) fn name_by_headings(
     };
     let headings: Vec<Option<Line>> = (0..peers.len()).map(|at| heading(at).cloned()).collect();
     if headings.iter().any(Option::is_none) {
+        let is_peer = |it: &&Line| it.is_row() && it.is_blank() && it.name.names_peer();
+        if let Some(line) = texts.iter().filter(is_peer).find(|it| it.number > peers[0].number) {
+            return Err(Problem::TwoReadings.at(line.number));
+        }
         let between = headings.into_iter().skip(1).flatten().next();
         return between.map_or(Ok(()), |line| Err(Problem::TextBetween.at(line.number)));
     }
@@ -159,7 +163,21 @@ pub(super) fn doubtful_number(peers: &[Line]) -> Option<ParseError> {
             _ if is_row && name.ends_in_variable() => {
                 !name.text.ends_with('s') && !line.is_variable()
             }
-            None => false,
+            // `S1 term 1 1 2`
+            None => {
+                line.delimiter == Delimiter::Space
+                    && line.numbers().first().is_some_and(|first| {
+                        name.text.ends_with(" term 1")
+                            && line.text.contains(&format!(" term 1 {first}"))
+                    })
+            }
+            // `replica 2 [1]`
+            _ if line.text.contains('[')
+                && !line.body.is_list
+                && peers.iter().any(|it| it.body.is_list) =>
+            {
+                true
+            }
             _ if has_gap_after_number(line) && peers.iter().all(|it| columns(it) < 2) => true,
             // `Leader 1 1 2` beside `Follower 2` and `Follower 3`
             Some(id) if name.has_role() => {

@@ -5,7 +5,7 @@ use super::entry::{Entry, Field};
 use super::name::{Keyword, Name, has_field, is_variable};
 use super::tokens::{
     Item, SEPARATORS, counts_up, group, has_index_label, is_down_mark, is_filler, is_number, items,
-    outside, plain, separator_of, split_outside, starts_with_digit,
+    means_nothing, outside, plain, separator_of, split_outside, starts_with_digit,
 };
 use crate::what_if::logs::TERM_MAX;
 
@@ -146,10 +146,35 @@ impl Line {
 
     /// Returns true if two terms follow each other anywhere in the line.
     pub(super) fn has_terms(&self) -> bool {
-        let text = plain(&self.text).replace(['[', ']', '{', '}', '(', ')'], " ");
-        let is_term = |item: &Item<'_>| item.text.parse().is_ok_and(|it: u64| it <= TERM_MAX);
-        let all = items(text.trim_end_matches(['.', ' ']));
-        self.numbers().len() > 1 || all.windows(2).any(|two| two.iter().all(is_term))
+        let is_term = |item: &Item<'_>| {
+            item.text
+                .trim_matches('_')
+                .trim_end_matches(".0")
+                .parse()
+                .is_ok_and(|it: u64| it <= TERM_MAX)
+        };
+        let has_two = |part: &str| {
+            items(part.trim_end_matches(['.', ' '])).windows(2).any(|two| two.iter().all(is_term))
+        };
+        // A bracket parts the numbers of `Problem 2 (8 points)`, but not those of `[1][2]`.
+        let text = plain(&self.text).replace(['[', '{'], "(").replace([']', '}'], ")");
+        let text = text.replace(")(", " ").replace(") (", " ").replace(')', " ");
+        self.numbers().len() > 1 || text.split('(').any(has_two)
+    }
+
+    /// Returns true for `spare: none`, `eve has no entries` and `eve is down`.
+    pub(super) fn may_be_empty_log(&self) -> bool {
+        let words = Name::new(&plain(&self.text).replace(['(', ')'], " ")).words;
+        let has_subject = self.name.keyword.is_none() && !self.text.contains(['?', '=']);
+        let says_so = |it: &String| means_nothing(it) || is_filler(it) || is_down_mark(it);
+        let start = if self.is_row() { self.name.words.len() } else { 2 };
+        match words.get(start..).filter(|_| has_subject) {
+            Some([no, noun, ..]) if no == "no" => matches!(&**noun, "entries" | "log"),
+            Some([article, word, ..]) if article == "an" => says_so(word),
+            Some([.., verb, word]) if verb == "is" && word == "empty" => true,
+            Some([word] | [word, _]) => says_so(word),
+            _ => false,
+        }
     }
 
     /// Returns true if a colon or the end of a cell follows the name.

@@ -93,6 +93,7 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
         return Err(error);
     }
     columns::check_names(&peers, &others)?;
+    columns::check_headings(&peers, &lines)?;
     let unlabelled = headers.iter().filter(|it| !it.name.is(name::Keyword::Index));
     let mut readings = Vec::from_iter(columns);
     readings.extend(unlabelled.map(|it| Reading::Indexes(it.number)));
@@ -104,6 +105,7 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     commands::read_ends(&mut peers)?;
     commands::read_rows(&mut peers, &others);
     let (logs, first_index) = terms(&peers, &headers, &mut readings)?;
+    commands::check_legend(&peers, &others, &logs)?;
     commands::compare(&peers, &logs)?;
 
     let skip = |line: &Line, text: &str| Skipped { line: line.number, text: text.trim().into() };

@@ -7,11 +7,16 @@ pub(super) const NAME_CHARS_MAX: usize = 24;
 const ROLES: [&str; 7] = ["leader", "领导", "follower", "跟随", "candidate", "候选", "voter"];
 /// With a number or a letter, these name a peer.
 const NOUNS: &str = "server peer node replica host machine member s 节点 服务器";
+/// These name a peer beside numbered ones.
+const EXTRA_PEERS: &str = "learner witness observer arbiter primary backup standby spare";
+const COMMANDS: &str =
+    "put set get del delete add append write inc mov op cmd cmds command commands";
 /// These may accompany any keyword.
 const FILLERS: &str = "raft log entry entries number no of the es 号 日志 条目";
 const DIGITS: &str = "0 1 2 3 4 5 6 7 8 9";
-const CORNERS: &str = "name id role who process position pos offset lsn seq i 序号 位置";
-const VARIABLES: &str = "term committed commit voted vote applied timeout 任期 提交";
+const CORNERS: &str = "name id role who process position pos offset lsn seq 序号 位置";
+const VARIABLES: &str =
+    "term committed commit voted vote applied timeout xterm xindex xlen 任期 提交";
 const QUALIFIERS: &str = "current highest last next match prev for is 当前";
 const TITLES: &str = "question problem exercise homework assignment lab quiz exam part week figure \
     fig table scenario case step sheet task lecture chapter section page slide points marks score \
@@ -39,9 +44,9 @@ impl Keyword {
         let kinds: [(&[&str], _); 7] = [
             (&[CORNERS], Some(Self::Corner)),
             (&[CORNERS, INDEXES], Some(Self::Index)),
-            (&[QUALIFIERS, "leader", DIGITS], None),
+            (&[QUALIFIERS, "leader theirs", DIGITS], None),
             (&[QUALIFIERS, "leader", VARIABLES, INDEXES], Some(Self::Variable)),
-            (&["total sum 合计 总计"], Some(Self::Total)),
+            (&["total sum count 合计 总计"], Some(Self::Total)),
             (&[TITLES, DIGITS], Some(Self::Title)),
             (&[ANSWERS], Some(Self::Answer)),
         ];
@@ -61,12 +66,22 @@ pub(super) struct Name {
 impl Name {
     pub(super) fn new(text: &str) -> Self {
         let (mut stem, mut previous) = (String::new(), ' ');
-        // The brackets of `(a)` and `stale (a)` hold the name itself.
+        // The brackets of `(a)`, `stale (a)` and `log[1]` hold the name itself.
         let has_letter = |(_, rest): &(&str, &str)| matches!(rest.as_bytes(), [b'a'..=b'z', b')']);
-        let opened = text.split_once(" (").filter(has_letter).map(|it| [it.0, it.1].join(" "));
+        let has_id = |(noun, rest): &(&str, &str)| {
+            let is_short = rest.len() == 2 || rest.len() == 3 && rest.contains(char::is_numeric);
+            is_short && consists_of(&noun.to_ascii_lowercase(), &[NOUNS, "log _"])
+        };
+        let opened = (text.split_once(" (").filter(has_letter))
+            .or(text.split_once(['[', '(', '{']).filter(has_id))
+            .map(|it| [it.0, it.1].join(" "));
         let opened = opened.as_deref().unwrap_or(text).trim_start_matches(['(', '[', '{']);
         let mut all = outside(opened).map(|it| it.1).peekable();
         while let Some(c) = all.next() {
+            // The letter of `S_1` and `r-east` is no id.
+            if stem.len() == 1 && previous.is_alphabetic() && matches!(c, '-' | '_') {
+                continue;
+            }
             // No space stands before the letter of `ServerA`, or between ASCII and Chinese.
             let is_last = !all.peek().is_some_and(char::is_ascii_alphanumeric);
             let is_letter = c.is_ascii_uppercase() && is_last && !previous.is_ascii_uppercase();
@@ -89,7 +104,8 @@ impl Name {
         let keyword = Keyword::of(&words.concat()).filter(|_| !may_be_log);
         // `nextIndex for S2`
         let field = words.get(..1).filter(|it| has_field(it)).map(|_| Keyword::Variable);
-        Self { text: text.into(), words, keyword: keyword.or(field) }
+        let corner = (text == "i").then_some(Keyword::Corner);
+        Self { text: text.into(), words, keyword: keyword.or(field).or(corner) }
     }
 
     /// Also returns true if the name ends in a mark such as `(down)`.
@@ -145,6 +161,14 @@ impl Name {
         parts.flatten().find(|it| pattern_of(it) == pattern).map(|it| it.join(" "))
     }
 
+    /// 2 for `S2` and `(b)`, and 0 for a leader without an id.
+    pub(super) fn ordinal(&self) -> Option<u64> {
+        let Some(pattern) = self.id_pattern() else { return self.is_leader().then_some(0) };
+        let id = self.id(&pattern)?;
+        let number = id.rsplit(|c: char| !c.is_ascii_digit()).next()?.parse().ok();
+        number.or((1..).zip('a'..='z').find(|it| id.ends_with(it.1)).map(|it| it.0))
+    }
+
     /// Returns true for `Follower`, `Leader of term 2` and `S2`, whatever the other names are.
     pub(super) fn names_peer(&self) -> bool {
         let has_noun = |it: String| it.len() > 1 && is_noun(it.trim_end_matches(['0', 'a']));
@@ -167,7 +191,8 @@ impl Name {
 
     /// Returns true for `new node` and `the old leader`.
     pub(super) fn has_role_or_noun(&self) -> bool {
-        let ends_in_noun = self.words.last().is_some_and(|it| is_noun(it) && !it.ends_with('s'));
+        let ends_in_noun =
+            self.words.last().is_some_and(|it| is_noun(it) && !it.ends_with('s') || it == "新节点");
         self.has_role() || ends_in_noun && self.keyword.is_none()
     }
 
@@ -175,6 +200,31 @@ impl Name {
     pub(super) fn is_arbitrary(&self) -> bool {
         let is_known = self.has_role_or_noun() || self.is_label() || self.begins_as_answer();
         self.keyword.is_none() && !is_known
+    }
+
+    /// Returns true for `S1, S2`, `S1-S3`, `Servers 1/2` and `ann and ben`.
+    pub(super) fn names_several(&self) -> bool {
+        let text = String::from_iter(outside(&self.text).map(|it| it.1));
+        let text = text.replace(" and ", ",").replace("..", ",");
+        let mut cuts = text.match_indices([',', '&', '/', '+', '-', '~', '和']).take(4);
+        let has_two_ids = cuts.any(|(at, sign)| {
+            let rest = text[at + sign.len()..].split([',', '/']).next().unwrap_or_default();
+            let (one, other) = (Self::new(&text[..at]), Self::new(rest));
+            let is_short =
+                sign != "-" && other.words.len() == 1 && one.pattern().ends_with(&other.pattern());
+            let are_ids = [&one, &other].iter().all(|it| it.id_pattern() == Some(it.pattern()));
+            are_ids && (is_short || one.pattern() == other.pattern())
+        });
+        let is_plural = self.words == ["voters"] || self.words == ["followers"];
+        has_two_ids || is_plural || matches!(&self.words[..], [_, and, _] if and == "and")
+    }
+
+    pub(super) fn is_extra_peer(&self) -> bool {
+        EXTRA_PEERS.split(' ').any(|it| self.words == [it])
+    }
+
+    pub(super) fn begins_as_command(&self) -> bool {
+        self.words.first().is_some_and(|word| COMMANDS.split(' ').any(|it| it == word))
     }
 
     pub(super) fn has_role(&self) -> bool {

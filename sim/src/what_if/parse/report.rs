@@ -35,6 +35,8 @@ pub(in crate::what_if) enum Problem {
     RepeatedName(String),
     TextBetween,
     Columns,
+    Headings,
+    SeveralPeers,
     /// An entry of this line, and the one with its index and term in an earlier log.
     Commands([String; 2]),
 }
@@ -103,13 +105,8 @@ impl ParseError {
 }
 
 impl Problem {
-    fn text(&self, style: TextStyle) -> String {
+    fn limit(&self, style: TextStyle) -> String {
         match self {
-            Self::NoLogs => say!(
-                style,
-                "No logs found. Write one line per peer, such as 1 1 2.",
-                "还没有日志。每个节点写一行，例如 1 1 2。"
-            ),
             Self::LongText => say!(
                 style,
                 "The text exceeds the limit of {TEXT_BYTES_MAX} bytes or {LINES_MAX} lines.",
@@ -120,11 +117,22 @@ impl Problem {
                 "at most {PEERS_MAX} peers are supported.",
                 "最多只能有 {PEERS_MAX} 个节点。"
             ),
-            Self::ManyEntries => say!(
+            _ => say!(
                 style,
                 "a log may have at most {ENTRIES_MAX} entries.",
                 "每份日志最多 {ENTRIES_MAX} 个条目。"
             ),
+        }
+    }
+
+    fn text(&self, style: TextStyle) -> String {
+        match self {
+            Self::NoLogs => say!(
+                style,
+                "No logs found. Write one line per peer, such as 1 1 2.",
+                "还没有日志。每个节点写一行，例如 1 1 2。"
+            ),
+            Self::LongText | Self::ManyPeers | Self::ManyEntries => self.limit(style),
             Self::TwoReadings => say!(
                 style,
                 "cannot tell whether this is a peer's log. If so, number the peers, as in S3: 1 1 2, with - for an empty log. If not, start the line with #.",
@@ -140,6 +148,16 @@ impl Problem {
                 "“{name}” already has a log. Provide one log per peer, all from the same cluster \
                  at the same point in time, or start this line with #.",
                 "“{name}”已经有一份日志。请只保留一个集群在同一时刻的日志，或在此行行首加 #。"
+            ),
+            Self::Headings => say!(
+                style,
+                "some of these columns may not hold log entries. Keep only the name and the terms, as in S1,1,1,2. If they all do, start this line with #.",
+                "其中有些列可能不是日志条目。请只保留名称和任期，例如 S1,1,1,2；如果各列都是条目，请在此行行首加 #。"
+            ),
+            Self::SeveralPeers => say!(
+                style,
+                "this line may name several peers. Write one line for each, as in S1: 1 1 2.",
+                "此行可能包含多个节点。请为每个节点单独写一行，例如 S1: 1 1 2。"
             ),
             Self::TextBetween => say!(
                 style,

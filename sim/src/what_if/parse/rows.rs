@@ -4,12 +4,14 @@
 //! `is_log` and `is_prose`. A line that none of them accepts is refused.
 
 use self::Place::{Apart, Between, First, Last};
-use super::labels::Label::{Odd, Peer, Plain, Repeated, Text, Title, Unnamed};
+use super::entry::Entry;
+use super::labels::Label::{Odd, Peer, Plain, Repeated, Several, Text, Title, Unnamed};
 use super::labels::{Label, labels};
 use super::line::Content::{Blank, List, Number, Prose};
 use super::line::{Delimiter, Line};
-use super::name::{Keyword, Name, describes_peer};
+use super::name::{Keyword, Name, describes_peer, has_field};
 use super::report::{ParseError, Problem};
+use super::tokens::starts_with_digit;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -61,11 +63,12 @@ pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, Pa
         _ => false,
     };
     let logs = Vec::from_iter((0..lines.len()).filter(is_log));
-    let kind = |(at, line): (usize, &Line)| {
+    let kind = |at: usize, logs: &[usize]| {
+        let line = &lines[at];
         let row = Row {
             line,
             label: labels[at],
-            place: place(lines, &logs, head, at),
+            place: place(lines, logs, head, at),
             others: logs.iter().filter(|it| **it != at).map(|it| &lines[*it]).collect(),
             is_alike: line.delimiter == delimiter,
             is_head: Some(line.number) == head,
@@ -73,11 +76,14 @@ pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, Pa
         };
         let problem = || match row.others.iter().find(|it| it.name == line.name) {
             Some(it) if row.label == Repeated => Problem::RepeatedName(it.name.short()),
+            _ if row.label == Several => Problem::SeveralPeers,
             _ => line.body.problem.clone().unwrap_or(Problem::TwoReadings),
         };
         row.kind().ok_or_else(|| problem().at(line.number))
     };
-    lines.iter().enumerate().map(kind).collect()
+    // A title with a number looks like a log at first. It must not decide the place of other lines.
+    let kept = Vec::from_iter(logs.iter().copied().filter(|at| kind(*at, &logs) != Ok(Kind::Text)));
+    (0..lines.len()).map(|at| kind(at, &kept)).collect()
 }
 
 fn place(lines: &[Line], logs: &[usize], head: Option<usize>, at: usize) -> Place {
@@ -110,7 +116,7 @@ impl Row<'_> {
         match self.label {
             _ if self.is_indexes() => Some(Kind::Indexes),
             _ if self.line.is_header() => None,
-            Text => Some(Kind::Text),
+            Text => (!self.may_hide_log()).then_some(Kind::Text),
             _ if self.is_note_in_box() => Some(Kind::Text),
             _ if self.is_log() => Some(Kind::Peer),
             _ => self.is_prose().then_some(Kind::Text),
@@ -133,7 +139,8 @@ impl Row<'_> {
             Title => true,
             Unnamed => self.is_head || has_no_terms && line.numbers()[0] == 0 && !line.body.is_list,
             Odd if name.is_label() => has_no_terms,
-            Odd => has_no_terms || self.lacks_notation() || self.is_head && name.keyword.is_some(),
+            Odd if self.is_head && (name.keyword.is_some() || self.fills_no_gap()) => true,
+            Odd => has_no_terms || self.lacks_notation(),
             Plain => self.is_head && (has_no_terms || self.lacks_notation()),
             _ => false,
         }
@@ -143,10 +150,12 @@ impl Row<'_> {
         let line @ Line { name, body, .. } = self.line;
         let is_cell = line.delimiter == Delimiter::Cell;
         match (self.label, line.content(), self.place) {
-            (Peer, List, _) => name.is_label() || line.is_row() || !line.has_full_stop,
+            (Peer, List, _) if name.is_label() || line.is_row() || !line.has_full_stop => true,
+            (Peer, List, _) => self.shares_word() && self.others.iter().all(|it| it.has_full_stop),
             (Plain | Unnamed, List, First) if self.may_be_indexes() => self.is_typed_log(),
             (Plain, List, First) if self.is_head && line.numbers() == [1] => !self.is_as_wide(),
             (Plain, List | Number, Last) if is_cell => !self.has_sum(),
+            (Plain, List, _) if !self.is_alike && line.numbers().len() == 1 => self.fits(),
             (Plain | Unnamed, List, _) | (Unnamed, Number, _) => true,
             (Peer, Number, place) if name.pattern().is_empty() => self.is_alike && place != Apart,
             (Peer, Number, place) => self.is_alike || name.is_label() && place != Apart,
@@ -160,15 +169,17 @@ impl Row<'_> {
                 place == Between
                     || place == Last && (self.fits() || self.has_only_lower_case_names())
             }
+            (Odd, List, Last) => {
+                name.is_extra_peer() && (self.shares(1) || line.numbers().is_empty())
+            }
             (Odd, List, First) if self.is_head || line.counts_up() => false,
             (Odd, List, First) => self.shares(1) && name.is_arbitrary(),
             (Odd, List | Number, Between) => self.shares(1) || line.numbers().is_empty(),
             (Peer, Prose, _) => line.has_log() && (line.is_row() || name.is_label()),
 
             (_, Blank, _) if line.has_full_stop || line.has_terms() => false,
-            (Peer, Blank, place) if is_cell => {
-                name.is_label() || place != Apart && self.begins_with_id()
-            }
+            (Peer, Blank, Apart) if is_cell => name.is_label() && self.begins_with_id(),
+            (Peer, Blank, _) if is_cell => name.is_label() || self.begins_with_id(),
             (Peer, Blank, place) => {
                 name.id_pattern() == Some(name.pattern()) && (line.is_row() || place != First)
             }
@@ -182,27 +193,29 @@ impl Row<'_> {
         let line @ Line { name, body, .. } = self.line;
         let is_row = self.is_alike && line.is_row();
         let has_entry = line.has_entry();
-        let names_other = self.others.iter().any(|it| body.remarks == [&*it.name.text]);
+        let follows_log = self.others.iter().any(|it| it.number == line.number);
         let has_typo = body.problem.is_some() && has_entry && self.is_alike;
         let is_phrase = !line.is_row() && body.entries().any(|it| it.text.starts_with("term "));
-        let is_word = self.label == Plain && name.is_plain_word() && name.short() == name.text;
+        let is_plain = self.label == Plain && !self.stands_out();
+        let is_short = name.is_plain_word() || is_row && name.is_label();
+        let is_name = is_plain && is_short && name.short() == name.text;
+        let has_noun = name.has_role_or_noun() && !line.text.contains('=');
         match (self.label, line.content(), self.place) {
-            (_, List, _) | (Repeated, Number, _) => false,
+            (Odd | Title, ..) if !line.has_terms() && self.has_other_form() => true,
+            (_, List, _) | (Repeated | Several, Number, _) => false,
             (_, _, First | Between | Last) if line.has_terms() => false,
             (Repeated, ..) => !body.is_down,
+            (Peer, ..) | (_, _, First | Between | Last) if line.may_be_empty_log() => false,
             (_, Prose, _) if body.problem == Some(Problem::Groups) => line.has_full_stop,
             (Plain | Unnamed, Prose, _) if has_typo => line.has_full_stop,
 
-            // `Leader: S1`
-            (_, Prose, _) if !has_entry && names_other => true,
-            (Odd, Prose, _)
-                if !has_entry && self.others.iter().any(|it| it.number == line.number) =>
-            {
-                true
-            }
+            (_, Prose, _) if !has_entry && self.lists_peers() => true,
+            (Odd, Prose, _) if !has_entry && follows_log => true,
             (Peer, Prose, Apart) if !has_entry && name.pattern().is_empty() => true,
             (Peer, _, Apart | First) if !has_entry && !name.is_label() => !is_row,
             (Peer, ..) => !is_row && line.text.contains('?') || !self.is_alike && is_phrase,
+            (Plain, _, First | Between | Last) if self.is_alike && self.shares_word() => false,
+            _ if self.is_heading() => true,
             (Title, _, place) => place == Apart || !(is_row && line.has_log()),
             (Plain, Number, place) => !self.is_alike && (place == Apart || !self.shares(1)),
             (_, _, Apart) => !(is_row && self.shares(1)),
@@ -211,9 +224,71 @@ impl Row<'_> {
             _ if !self.is_alike || line.has_full_stop && !(is_row && line.has_log()) => true,
             (_, Blank, First) if self.is_head || !line.name_cells.is_empty() => true,
             (_, _, Between) if is_row => false,
-            (_, Prose, _) => !(has_entry || is_row && is_word),
-            (_, Blank, _) => !(line.is_blank_row() || is_word),
+            (_, Blank, Last) if is_row && (is_plain || name.is_extra_peer()) => false,
+            (_, Prose, _) => !(has_entry || is_row && (is_name || has_noun)),
+            (_, Blank, _) => !(line.is_blank_row() || is_name),
         }
+    }
+
+    /// Returns true for `Version: 1.4` beside bare terms, for a field to fill in, and for a question.
+    fn has_other_form(&self) -> bool {
+        let line @ Line { name, text, .. } = self.line;
+        let is_bare = |it: &Line| it.body.entries().all(Entry::is_number);
+        let logs = self.others.iter().filter(|it| !it.numbers().is_empty());
+        let is_question = !line.is_row() && name.words.len() > 3 && text.contains("? ");
+        let is_unlike = !is_bare(line) && logs.map(|it| is_bare(it)).min() == Some(true);
+        is_unlike && !name.is_extra_peer()
+            || is_question
+            || line.is_blank() && text.contains("_____")
+    }
+
+    /// Returns true for `Leader: S1` and `Can win: S1, S2`.
+    fn lists_peers(&self) -> bool {
+        let Line { name, body, .. } = self.line;
+        let is_peer = |text: &str| self.others.iter().any(|it| it.name.text == text.trim());
+        let has_id = self.label == Peer && name.id_pattern().is_some();
+        !has_id && matches!(&body.remarks[..], [list] if list.split([',', '>']).all(is_peer))
+    }
+
+    /// Returns true for `Round: 4` above `[1, 1]`, and for `Other side:` between two ids.
+    fn is_heading(&self) -> bool {
+        let line @ Line { name, .. } = self.line;
+        let is_row = self.is_alike && line.is_row();
+        let is_phrase = name.words.len() > 1 || name.begins_as_command();
+        match (self.label, line.content(), self.place) {
+            _ if name.text.is_empty() => false,
+            (_, Number, First | Apart) if self.lacks_notation() => !(is_row && self.shares(1)),
+            (Odd, _, place) if is_phrase && !name.has_role_or_noun() && self.fills_no_gap() => {
+                !line.has_entry() || place == First && !is_row && !self.shares(1)
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns true for the comment `#3: 1 1`, and the variable `highest term: 1 1 7` among the logs.
+    fn may_hide_log(&self) -> bool {
+        let line @ Line { name, text, .. } = self.line;
+        if !text.strip_prefix('#').is_some_and(starts_with_digit) {
+            let is_vague = name.is(Keyword::Variable) && !has_field(&name.words);
+            return is_vague && self.place == Between && self.shares(2);
+        }
+        let has_log = match text.split_once(':') {
+            Some((_, log)) => {
+                log.trim_start().starts_with(['[', '-']) || starts_with_digit(log.trim_start())
+            }
+            None => line.has_terms() && self.others.iter().any(|it| it.number < line.number),
+        };
+        has_log && self.place != Apart && self.others.iter().all(|it| !it.name.text.is_empty())
+    }
+
+    /// Returns true for `Log of Ann` beside `Log of Ben`.
+    fn shares_word(&self) -> bool {
+        let own = &self.line.name.words;
+        let has = |it: &Line, at| {
+            it.name.words.len() == own.len() && it.name.words.get(at) == own.get(at)
+        };
+        !self.others.is_empty()
+            && (0..own.len()).any(|at: usize| self.others.iter().all(|it| has(it, at)))
     }
 
     /// Returns true for `| first gap |` beside `| S1: 1 2 |`, where the bars are no table.
@@ -221,6 +296,16 @@ impl Row<'_> {
         let line @ Line { name, body, .. } = self.line;
         let is_unmarked = !(body.has_filler || body.is_list || body.is_down || line.has_terms());
         !self.is_alike && line.is_blank_row() && line.has_log() && is_unmarked && !name.is_label()
+    }
+
+    /// Returns true above `S1`, and between `S1` and `S2`: no id is left for this line.
+    fn fills_no_gap(&self) -> bool {
+        let at = self.others.partition_point(|it| it.number < self.line.number);
+        let above = self.others[..at].last().map_or(Some(0), |it| it.name.ordinal());
+        let below = self.others.get(at).and_then(|it| it.name.ordinal());
+        above
+            .zip(below)
+            .is_some_and(|(above, below)| matches!(below.checked_sub(above), Some(0 | 1)))
     }
 
     fn may_be_indexes(&self) -> bool {
@@ -254,11 +339,14 @@ impl Row<'_> {
 
     /// Returns false for `Round: 1` beside `ann: 1 1` or `Ann: [1, 1]`.
     fn is_written_alike(&self) -> bool {
-        let is_capitalised = |it: &Line| it.name.text.starts_with(char::is_uppercase);
         let name = &self.line.name;
-        let stands_out =
-            is_capitalised(self.line) && !self.others.iter().any(|it| is_capitalised(it));
-        !self.lacks_notation() && (!stands_out || name.has_role() || name.is_label())
+        !self.lacks_notation() && (!self.stands_out() || name.has_role() || name.is_label())
+    }
+
+    /// Returns true if only this name is capitalised.
+    fn stands_out(&self) -> bool {
+        let is_capitalised = |it: &Line| it.name.text.starts_with(char::is_uppercase);
+        is_capitalised(self.line) && !self.others.iter().any(|it| is_capitalised(it))
     }
 
     /// Returns true for `eve: 2` beside `ann: 1 1`, where a summary would stand out.

@@ -40,9 +40,15 @@ pub(super) fn plain(line: &str) -> String {
         c => c,
     };
     let line: String =
-        with_primes(line).chars().map(ascii).filter(|c| !"*`'".contains(*c)).collect();
+        with_primes(line).chars().map(ascii).filter(|c| !"*`'$".contains(*c)).collect();
     let line = line.replace('…', "...").replace('←', "<-").replace("->", " ").replace("=>", " ");
     let line = line.replace("<br>", "").replace("<p>", "");
+    let is_sequence = line.contains("<<") && line.contains(">>");
+    let line = if is_sequence {
+        line.replace("<<", "[").replace(">>", "]")
+    } else {
+        line.replace("<>", "[]")
+    };
     without_quotes(&with_braces(&with_assignments(&line)))
 }
 
@@ -178,6 +184,13 @@ pub(super) fn is_filler(item: &str) -> bool {
     word.trim_matches(['-', '_', ' ']).is_empty() && !item.ends_with(OPENERS)
         || word.eq_ignore_ascii_case("empty")
         || word == "空"
+}
+
+/// Returns true for what programs and people write for a missing entry. Prose has these words, too.
+pub(super) fn means_nothing(word: &str) -> bool {
+    let words =
+        ["n/a", "#n/a", "na", "nan", "null", "nil", "none", "nothing", "blank", "missing", "无"];
+    words.iter().any(|it| it.eq_ignore_ascii_case(word))
 }
 
 /// Returns true if each number is one more than the one before it.

@@ -116,6 +116,10 @@ fn a_title_or_a_summary_is_not_taken_for_a_peer() {
         ("Leader: 1 2\nFollower: 1\nLeader sends: 1 2", 3),
         ("S1: 1 1\nS2: 1 1\nspare: 2 2", 3),
         ("S1 1 1\nS2 1 1\nspare 1", 3),
+        ("Round: 12\nServer = [1, 2]\nann = [1]\nben = []", 2),
+        ("voters: [1, 2]\nS1: [1, 2]\nS2: [1]", 1),
+        ("Ann: 1 1\nBen: 1\nComments (12)", 3),
+        ("S1,4,4\nS2,4,\nsame as leader,2,1", 3),
         ("(a) 1 1\n(b) 1\n\n(a) 3", 4),
         ("| Leader | S2 very slow |\n|-|-|\n| 1 | |\n| 2 | |", 1),
     ]);
@@ -139,6 +143,37 @@ fn what_earlier_versions_read_rightly_is_read_again() {
         ("index 1 2\n  1 1 leader\na 1 1\nb 1", ": 1 1/a: 1 1/b: 1"),
         ("A: [term=3, op=a]\nB: []", "A: 3/B: -"),
         ("| Leader  Follower |\n| Log: [1, 1]  Log: [1] |", "Log: 1 1/Log: 1"),
+    ]);
+}
+
+#[test]
+fn names_and_titles_of_earlier_versions_are_told_apart() {
+    check(&[
+        ("I: 1 2\nII: 1", "I: 1 2/II: 1"),
+        ("i: 1 2\nj: 1\nk: 1", "i: 1 2/j: 1/k: 1"),
+        ("log[0] = [1, 1]\nlog[1] = []", "log[0]: 1 1/log[1]: -"),
+        ("a: <<1, 2>>\nb: <<>>", "a: 1 2/b: -"),
+        ("$S_1$: $[1, 1]$\n$S_2$: $[1]$", "S_1: 1 1/S_2: 1"),
+        ("S1: 1 1\nS2: 1\nlearner: 1 1", "S1: 1 1/S2: 1/learner: 1 1"),
+        ("dc1.r1: 1 1\ndc1.r2: 1", "dc1.r1: 1 1/dc1.r2: 1"),
+        ("r-east: 1 1\nr-west: 1\nhub: 1 2", "r-east: 1 1/r-west: 1/hub: 1 2"),
+        ("S 1: 1 1\nS 2: 1", "S 1: 1 1/S 2: 1"),
+        ("S_{1} = ⟨1⟩\nS_{2} = ⟨⟩", "S_{1}: 1/S_{2}: -"),
+        ("S1 (led terms 1, 3): 1 3\nS2: 1", "S1 (led terms 1, 3): 1 3/S2: 1"),
+        ("Date: 2024-03-18\nS1: 1 1\nS2: 1", "S1: 1 1/S2: 1"),
+        ("Name: ______\nVersion: 1.4\nS1: 1 1\nS2: 1\n(2 rows)", "S1: 1 1/S2: 1"),
+        ("A: 1 1\nB: 1\nXTerm: 1\nPossible leaders: A, B", "A: 1 1/B: 1"),
+        ("S1 [1]\nS2 []\nCan the entry at index 1 be lost? Yes / No", "S1: 1/S2: -"),
+        ("mine: 1 1\ntheirs: 1 2", "mine: 1 1/theirs: 1 2"),
+        ("S1 has [1, 1].\nS2 has [1].", "S1 has: 1 1/S2 has: 1"),
+        ("index,1,2\ncommand,x=1,y=2\nS1,1,1\nS2,1,#N/A", "S1: 1 1/S2: 1"),
+        ("S1: 1 1\nS2: 1\nState machine: x=3", "S1: 1 1/S2: 1"),
+        ("[1, 1] S1\n[1] S2", "1 1/1"),
+        ("Problem 2 (8 points)\nS1: 1 2*\nS2: 1\n* = new", "S1: 1 2/S2: 1"),
+        ("Epoch: 4\nS1: [1, 1]\nS2: [1]", "S1: 1 1/S2: 1"),
+        ("Given:\nann: 1 1\nben: 1\nHint: count them", "ann: 1 1/ben: 1"),
+        ("S1: 1 2\nS2: 1\nRequestVote(term=3)", "S1: 1 2/S2: 1"),
+        ("S1：1 3（任期3）\nS2：1", "S1: 1 3/S2: 1"),
         ("ann: 1\nben: 1 1", "ann: 1/ben: 1 1"),
         ("ann,1,1\nben,1,2\neve,3,", "ann: 1 1/ben: 1 2/eve: 3"),
         ("Old leader: 1\nNew leader: 1 2", "Old leader: 1/New leader: 1 2"),
@@ -181,7 +216,7 @@ fn what_earlier_versions_read_rightly_is_read_again() {
 fn a_text_that_two_authors_could_write_is_refused() {
     for (text, line) in [
         // An odd name, or a title or a summary.
-        ("S1: 1 1\nS2: 1\nspare: 1 1", 3),
+        ("S1: 1 1\nS2: 1\nother: 1 1", 3),
         ("spare one,2,\nS1,1,1\nS2,1,", 1),
         ("Backup 2\nS1 1 1\nS2 1", 1),
         ("ann,1,1\nben,1,1\nall,2,2", 3),
@@ -213,6 +248,8 @@ fn a_text_that_two_authors_could_write_is_refused() {
         ("Leader 1 2\nben 1 2", 2),
         ("S1 1 1\nS2 led term 2 -", 2),
         ("Leader  1 1\nFollower 2 (old)  1 1", 2),
+        ("ann [1, 2]\nread replica 2 [1]", 2),
+        ("S1 1 1\nS2 term 1 1 2", 2),
         ("node 1 1 2\nprimary 1 2", 1),
         ("Site 1 1 1\nold Site 2 1\nSite 3 1 1", 2),
         ("Leader: 1\nS1: 1 1\nS2: 1", 1),
@@ -221,10 +258,54 @@ fn a_text_that_two_authors_could_write_is_refused() {
         ("S1: 1\nS2: 1\nLeader appends: 2 2", 3),
         ("S1 before: 1 1\nS1 after: 1 2", 2),
         ("S1: 1 1\nS2: 1\nS2 is down", 3),
+        ("S1 (old): 1 1\nS1 (new): 1 2", 2),
+        // One peer, or several.
+        ("S1, S2: 1 1\nS3: 1", 1),
+        ("A: 1 1\nB and C: 1", 2),
+        ("S1: 1 1\nS2-S4: 1 2", 2),
+        ("S1: 1 1\nS2: 1\nCrashed: none", 3),
+        // A term, or another number.
+        ("S1: 1 2 2 2\nS2: 1 2   2 entries behind", 2),
+        ("(term, value)\nS1: (1,10) (2,20)\nS2: (1,10)", 2),
+        ("s1: [u8; 2] = [1, 1]\ns2: [u8; 1] = [1]", 1),
+        (",A,B,C\n1,S1,1,1\n2,S2,1,", 1),
         // A command, or a remark.
         ("S1: 1 2 load=3\nS2: 1 2 load=1", 2),
     ] {
         check_refused(&[(text, line)]);
+    }
+}
+
+#[test]
+fn a_column_with_another_heading_has_no_entries() {
+    check_refused(&[
+        ("node,currentTerm,1,2\nn1,1,1,1\nn2,1,1,", 1),
+        ("node;port;entry 1;entry 2\nn1;1;1;1\nn2;1;1;", 1),
+        ("name;log;age\nann;1,1;5\nben;1;2", 1),
+        ("|id|state|epoch|e1|\n|-|-|-|-|\n|S1|leader|2|2|\n|S2|follower|2|1|", 1),
+        ("node,term,log,\n,,1,2\nn1,1,1,1\nn2,1,1,", 2),
+        ("Node  Epoch  Log\nS1    2      1 2\nS2    2      1", 1),
+        ("Node  currentTerm | 1 2\nS1    2           | 1 1\nS2    2           | 1", 1),
+        ("NAME  TERM  LOG\nS1    2     1,2\nS2    2     1", 1),
+        ("Node Term Log\nS1 2 1 2\nS2 2 1", 1),
+    ]);
+    check(&[
+        ("node,entry 1,entry 2,remark\nn1,1,1,fast\nn2,1,,slow", "n1: 1 1/n2: 1"),
+        ("node,log,\nn1,1,1\nn2,1,", "n1: 1 1/n2: 1"),
+        ("Node  Log  Remark\nS1    1 2  fast\nS2    1    slow", "S1: 1 2/S2: 1"),
+    ]);
+}
+
+#[test]
+fn a_heading_is_skipped_only_where_no_id_is_missing() {
+    for (text, line) in [
+        ("Exported data,,\nS1,1,1\nS2,1,", 1),
+        ("Spring tutorial 3\nS1 1 1\nS2 1", 1),
+        ("|Box|1|2|\n|-|-|-|\n|S1|1|1|\n|S2|1||", 1),
+        ("S1: 1 1\nOther side:\nS2: 1", 2),
+    ] {
+        check(&[(text, "S1: 1 1/S2: 1")]);
+        check_refused(&[(&text.replace("S2", "S4").replace("S1", "S2"), line)]);
     }
 }
 
@@ -252,6 +333,12 @@ fn a_list_of_terms_beside_the_logs_is_never_prose() {
         ("{a, []int{1, 1}},\n{b, []int{1, 2}},", 1),
         ("(a, list[1, 1]),\n(b, list[1, 2]),", 1),
         ("S1: 1 1 1\nS2: 1 1 1\n2 3", 3),
+        ("Leader: 1 1\n#2: 1 1", 2),
+        ("longest: 1 1 1 1\nhighest term: 1 1 7\nshortest: 1", 2),
+        ("Ann has 1, 1\nBen has 1, 2\nEve has 1.", 3),
+        ("A: set x (term 1), del x (term 3)\nB: set x (term 1)", 1),
+        ("    ___ ___\nS1 |_1_|_1_|", 2),
+        (",server,t1,t2\n0,A,1,2.0", 2),
         ("Leader: [1, 2]\nAppendEntries: [2]\nFollower: [1]", 2),
     ]);
     for variable in [
@@ -279,6 +366,10 @@ fn nothing_that_tells_logs_apart_is_discarded() {
         ["1 add, 2 mov", "1 sub"],
         ["[1 add, 2 mov]", "[1 sub]"],
         ["1 2 (x=5)", "1 2 (x=9)"],
+        ["1 2[noop]", "1 2[read]"],
+        ["set k 1 (term 2)", "set k 7 (term 2)"],
+        ["1 2 (put a)", "1 2 (put b)"],
+        ["[1, 2] commands: a b", "[1, 2] commands: a c"],
         ["(term 2, put a)", "(term 2, put b)"],
         ["[a(term=1)]", "[b(term=1)]"],
     ] {
@@ -286,6 +377,7 @@ fn nothing_that_tells_logs_apart_is_discarded() {
         assert!(parse(&format!("A: {one}\nB: {one}")).is_ok(), "{one}");
     }
     check_refused(&[("A: 1 2\nx=1 x=5\nB: 1 2\nx=1 x=9", 3), ("A: 1 2\nx=1 x=5\nB: 1\nx=1", 4)]);
+    check_refused(&[("S1 terms: 1 2\nS1 data: a b\nS2 terms: 1 2\nS2 data: a c", 3)]);
     check(&[("A: 1 2\nx=1 x=5\nB: 1 2\nx=1 x=5", "A: 1 2/B: 1 2")]);
     for log in [
         "[1, P, Q]",
@@ -293,6 +385,7 @@ fn nothing_that_tells_logs_apart_is_discarded() {
         "[1, ...]",
         "1 P Q",
         "1 ?",
+        "1 α",
         "[1][P]",
         "[1][new]",
         "1, <b>3</b>",
@@ -322,11 +415,25 @@ fn an_empty_log_needs_a_mark_or_a_name_like_the_others() {
         ("ann,1,1\nben,1,\neve,,", 3),
         ("ann: 1 1\nben: 1\neve:", 3),
         ("leader = [1, 2]\nfollower_logs = {\na: [1]\nb: [1]\n}", 2),
+        ("Machine 12,,\n,,\nann,1,1\nben,1,", 1),
         ("Q3,,\nS1,1,1\nS2,1,", 1),
         ("Leader election,,\nS1,1,2\nS2,,", 1),
         ("Ann,1,1\nBen next week,,", 2),
         ("Primary,,\nS1,1,1\nS2,1,", 1),
-        ("the new one,,\nS1,1,1\nS2,1,", 1),
+        ("the new one,,\nS2,1,1\nS3,1,", 1),
+        ("the new node,,\nS1,1,1\nS2,1,", 1),
+        ("S1: 1\nS2: 1\nspare: no entries", 3),
+        ("S1: 1\nS2: 1\nnew node: just joined", 3),
+        ("Leader: 1\nCandidate: 1\n\nFollower: none", 4),
+        ("ann: 1 1\nben: 1\neve is down", 3),
+        ("ann: 1 1\nben: 1\neve has nothing yet", 3),
+        ("1 1\n1\nS3:", 3),
+        ("S1: 1\nS2: 1\nS3: S1", 3),
+        ("节点1：1\n节点2：1\n新节点：暂无日志", 3),
+        ("S1: 1\nS2: 1\nlearner:", 3),
+        ("ann: 1 1\nben: 1\nthe new one:", 3),
+        ("Log of Ann:\nLog of Ben: 1 1\nLog of Eve: 1", 1),
+        ("Server A's log is empty.\nServer B: 1\nServer C: 1", 1),
         ("eve:\nann: 1 1\nben: 1", 1),
     ]);
 }

@@ -6,7 +6,7 @@ use super::seeds;
 use crate::scenario::rng::WorldRng;
 use crate::what_if::exercise::random_logs;
 use crate::what_if::logs::Log;
-use crate::what_if::parse::parse;
+use crate::what_if::parse::{Parsed, parse};
 
 /// `#` stands for a peer's number, and `@` for its letter.
 const NAMES: [&str; 9] =
@@ -225,6 +225,15 @@ fn check_texts(seeds: Range<u64>) {
     assert!(columns * 10 < seeds.end * 9);
 }
 
+/// No reader can tell the title `Xyz: 1` directly above `Ann: 1 1` from a peer with one entry. The
+/// manual says that it is a peer.
+fn has_title_like_a_peer(text: &str, read: &Parsed) -> bool {
+    let mut lines = text.lines().skip(read.lines[0] - 1);
+    let title = lines.next().and_then(|it| it.split_once(": "));
+    title.is_some_and(|(_, number)| number.parse::<u64>().is_ok())
+        && lines.next().is_some_and(|it| it.starts_with("Ann: "))
+}
+
 /// Adds each text that is misread, or refused without a line, to `wrong`.
 fn refusals(seeds: &Range<u64>, layout: Layout, wrong: &mut Vec<String>) -> u64 {
     let mut refused = 0;
@@ -236,6 +245,7 @@ fn refusals(seeds: &Range<u64>, layout: Layout, wrong: &mut Vec<String>) -> u64 
         match parse(&text) {
             Ok(read)
                 if read.logs.logs == logs && read.logs.rows().all(|(.., is_down)| !is_down) => {}
+            Ok(read) if has_title_like_a_peer(&text, &read) && read.logs.logs[1..] == logs => {}
             Ok(read) => wrong.push(format!("seed {seed}:\n{text}\nwas read as\n{}", read.logs)),
             Err(error) if error.line > 0 => refused += 1,
             Err(error) => wrong.push(format!("seed {seed}:\n{text}\n{error:?}")),
