@@ -70,6 +70,17 @@ fn the_exchange_that_repeats_is_named_with_the_followers_state() {
 }
 
 #[test]
+fn a_stall_does_not_deny_a_violation_of_the_raftstore() {
+    let beat = exchange("type='heartbeat'", "");
+    for (rule, is_safe) in [("replicas_differ", false), ("never_answered", true)] {
+        let recording =
+            run(&format!("{WITHOUT_PEER_2}- note kind='{rule}' text='k'"), &beat, false);
+        let headline = stall_in(&recording).unwrap().headline(English);
+        assert_eq!(headline.starts_with("No safety violation"), is_safe, "{headline}");
+    }
+}
+
+#[test]
 fn of_two_refused_appends_the_lower_one_is_named() {
     let both = format!(
         "{} | {}",

@@ -13,6 +13,7 @@ mod window;
 
 use self::window::Window;
 use super::course::Course;
+use super::raftstore_rule::RaftstoreRule;
 use super::source::Quote;
 use super::{Action, Content, Recording};
 use crate::scenario::moment::Moment;
@@ -213,7 +214,8 @@ impl Stall {
         };
         let Window { since_us, until_us, peers, .. } = window;
         let has_violation =
-            recording.findings.iter().any(|it| !it.violation.invariant.is_liveness());
+            recording.findings.iter().any(|it| !it.violation.invariant.is_liveness())
+                || recording.raftstore_lines.iter().any(|it| it.1 != RaftstoreRule::NeverAnswered);
         explains.then_some(Self { since_us, until_us, peers, rows, chosen, has_violation })
     }
 }
