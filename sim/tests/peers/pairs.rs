@@ -54,6 +54,25 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_panic_in_the_recovery_is_not_fixed_by_an_earlier_violation() {
+        let folder = Folder::new();
+        let source = copy_lab("mit", None, folder.0.path()).join("raft.go");
+        let status = || {
+            let result = folder.result("check src/raft --run ^old-vote-request$", 1);
+            statuses(&result).into_iter().find(|it| it.0.starts_with("panic")).unwrap().1.to_owned()
+        };
+        replace_once(
+            &source,
+            "rf.applyCh <- message",
+            "if rf.me >= 0 { panic(0) }; rf.applyCh <- message",
+        );
+        status();
+        replace_once(&source, "Follower\n\t\trf.persist()", "Follower");
+        assert_ne!(status(), "fixed");
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_lost_term_does_not_hide_a_stall_in_the_recovery() {
         let folder = Folder::new();
         let raft = copy_lab("mit", None, folder.0.path());

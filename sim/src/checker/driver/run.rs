@@ -79,6 +79,8 @@ pub struct Run {
     pub(crate) early_symptoms: Vec<Symptom>,
     /// True if the peers got their time to recover. They do not after a violation that may prevent it.
     pub(crate) has_recovery: bool,
+    /// True if an error ended the run after its defect, so that the recording may not show it.
+    pub(crate) has_later_error: bool,
 }
 
 /// The optional parts of the protocol that the run's program has announced.
@@ -145,6 +147,7 @@ impl Run {
             // The check has failed where it gave up. The recovery would only hide that moment.
             history.events.truncate(events_of_faults);
         }
+        let has_later_error = ending.is_some() && error.is_some();
         let defect = ending.map(|(symptom, _)| Defect::Rule(symptom));
         let defect = defect.or(error.map(Defect::Child)).or(found
             .symptoms
@@ -156,7 +159,8 @@ impl Run {
         run.stored.runs_as = release.map(String::from);
         let shows_more = |it: &Recording| it.findings().len() > run.recording.findings().len();
         let recording = longer.filter(shows_more).unwrap_or(run.recording);
-        Ok(Self { recording, symptoms: found.symptoms, early_symptoms, has_recovery, ..run })
+        let symptoms = found.symptoms;
+        Ok(Self { recording, symptoms, early_symptoms, has_recovery, has_later_error, ..run })
     }
 
     pub(super) fn finish(
@@ -206,6 +210,7 @@ impl Run {
             symptoms: Vec::new(),
             early_symptoms: Vec::new(),
             has_recovery: false,
+            has_later_error: false,
         }
     }
 

@@ -37,6 +37,8 @@ pub struct Observation {
     is_directed: bool,
     /// False if the driver has ended it right after the faults.
     has_recovery: bool,
+    /// True if an error that may not be among the causes ended the run.
+    has_later_error: bool,
     /// The violations that showed before the faults ended.
     early_symptoms: Vec<Symptom>,
 }
@@ -83,6 +85,7 @@ impl Observation {
             violated,
             is_directed,
             has_recovery,
+            has_later_error: false,
             early_symptoms,
         }
     }
@@ -93,7 +96,8 @@ impl Observation {
         new.violated.extend(run.symptoms.iter().copied().map(invariant_of_symptom));
         let is_directed = matches!(run.stored.plan.faults, Faults::Directed { .. });
         new.early_symptoms.clone_from(&run.early_symptoms);
-        Self { is_directed, has_recovery: run.has_recovery, ..new }
+        let Run { has_recovery, has_later_error, .. } = *run;
+        Self { is_directed, has_recovery, has_later_error, ..new }
     }
 
     /// Returns true if the run has the cause with this [key](Cause::key).
@@ -178,7 +182,7 @@ impl Circumstances {
             false => stops.is_subset(&self.beside),
         };
         got_as_far
-            && (run.has_recovery || !self.needs_recovery)
+            && (run.has_recovery && !run.has_later_error || !self.needs_recovery)
             && run.violated.iter().all(|id| !self.violated.contains(*id))
     }
 }
