@@ -34,7 +34,10 @@ impl Excerpt {
                 let is_timeout = assertion.message.starts_with("panic: ");
                 let place = assertion.quote.iter().filter(|_| is_timeout);
                 let place = place.map(|it| format!("still running at {}", it.place()));
-                let has_short_limit = matches!(&cause.signature, Signature::UnitTest(name) if label_of(name).is_some());
+                let has_short_limit = match &cause.signature {
+                    Signature::UnitTest(name) => label_of(name).is_some(),
+                    _ => false,
+                };
                 let hint = (is_timeout && has_short_limit).then(|| SLOW_TEST.to_owned());
                 place.chain(hint).chain(after_headline(&assertion.message)).collect()
             }
