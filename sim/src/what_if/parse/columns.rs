@@ -87,7 +87,7 @@ pub(super) fn check_headings(peers: &[Line], lines: &[Line]) -> Result<(), Parse
     let is_drawn = has_corner && header.text.contains("  ") && header.name.words.len() > 1;
     let split = match separator(header) {
         _ if is_drawn && header.name_cells.is_empty() => drawn_cells,
-        None if !has_corner || header.name.keyword.is_none() => return Ok(()),
+        None if !has_corner || header.is_row() || header.name.keyword.is_none() => return Ok(()),
         _ => cells,
     };
     let is_in_table = |it: &&Line| {

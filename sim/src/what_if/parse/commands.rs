@@ -20,6 +20,28 @@ pub(super) fn check_starts(peers: &[Line]) -> Result<(), ParseError> {
     logs().find_map(error).map_or(Ok(()), Err)
 }
 
+/// Under the last heading `Commands`, a cell has the command of each entry, or of the last one.
+pub(super) fn read_column(peers: &mut [Line], texts: &[Line]) {
+    let mut headings = texts.iter().filter_map(|it| it.name_cells.last());
+    if !headings.any(|it| it.to_ascii_lowercase().contains("command")) {
+        return;
+    }
+    for Line { body, .. } in peers {
+        let Some(cell) = body.remarks.last().cloned() else { continue };
+        let words = items(&cell);
+        if words.len() == body.entries().count() {
+            body.cells
+                .iter_mut()
+                .flatten()
+                .zip(words)
+                .for_each(|(it, word)| it.command += word.text);
+            (body.stray, body.word_cell) = (None, None);
+        } else {
+            body.add_command(&cell);
+        }
+    }
+}
+
 /// Decides whether the text after each log is its last command, a remark or a further entry.
 ///
 /// # Errors

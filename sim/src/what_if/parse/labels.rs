@@ -63,8 +63,6 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
         // `Site` above `Site 1`
         let is_corner = name.is(Corner) || are_labelled && model.text.starts_with(&name.text);
         let is_reserved = is_title(line) || is_corner && counts_up(&line.numbers());
-        let is_assignment =
-            line.content() == Number && name.text.len() == 1 && line.text.contains('=');
         match name.keyword {
             _ if line.is_comment => Text,
             _ if are_unnamed && name == model => Unnamed,
@@ -94,7 +92,7 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
             _ if name.words == ["i"] && is_i_followed => Peer,
             _ if line.is_state() && (ids[at].is_none() || has_field(&name.words)) => Doubtful,
             // `x=1` or `n = 3` beside `a: 1 1`
-            _ if is_assignment && !logs[0].text.contains('=') => Doubtful,
+            _ if sets_letter(line) && !logs[0].text.contains('=') => Doubtful,
             _ if ids[at].is_none() && name.has_role() && may_describe_others(line, &logs) => {
                 Doubtful
             }
@@ -109,6 +107,11 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
         }
     };
     Some((lines.iter().enumerate().map(label).collect(), delimiter))
+}
+
+fn sets_letter(line: &Line) -> bool {
+    let ends_in_letter = line.name.words.last().is_some_and(|it| it.len() == 1);
+    ends_in_letter && line.content() == Number && line.text.contains('=')
 }
 
 fn is_title(line: &Line) -> bool {

@@ -102,6 +102,7 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     layout::name_by_headings(&mut peers, &mut others)?;
     readings.extend(split_digits(&mut peers));
     commands::check_starts(&peers)?;
+    commands::read_column(&mut peers, &others);
     commands::read_ends(&mut peers)?;
     commands::read_rows(&mut peers, &others);
     let (logs, first_index) = terms(&peers, &headers, &mut readings)?;

@@ -79,7 +79,7 @@ impl Name {
         let mut all = outside(opened).map(|it| it.1).peekable();
         while let Some(c) = all.next() {
             // The letter of `S_1` and `r-east` is no id.
-            if stem.len() == 1 && previous.is_alphabetic() && matches!(c, '-' | '_') {
+            if stem.trim().len() == 1 && previous.is_alphabetic() && matches!(c, '-' | '_') {
                 continue;
             }
             // No space stands before the letter of `ServerA`, or between ASCII and Chinese.
@@ -103,7 +103,8 @@ impl Name {
         let may_be_log = words.iter().any(|it| it == "leader") && !has_field(&words);
         let keyword = Keyword::of(&words.concat()).filter(|_| !may_be_log);
         // `nextIndex for S2`
-        let field = words.get(..1).filter(|it| has_field(it)).map(|_| Keyword::Variable);
+        let starts = [words.get(..1), words.get(..2).filter(|it| !has_field(&it[1..]))];
+        let field = starts.into_iter().flatten().any(has_field).then_some(Keyword::Variable);
         let corner = (text == "i").then_some(Keyword::Corner);
         Self { text: text.into(), words, keyword: keyword.or(field).or(corner) }
     }

@@ -199,6 +199,7 @@ impl Row<'_> {
         let is_plain = self.label == Plain && !self.stands_out();
         let is_short = name.is_plain_word() || is_row && name.is_label();
         let is_name = is_plain && is_short && name.short() == name.text;
+        let is_id = name.is_label() && name.text.contains('-');
         let has_noun = name.has_role_or_noun() && !line.text.contains('=');
         match (self.label, line.content(), self.place) {
             (Odd | Title, ..) if !line.has_terms() && self.has_other_form() => true,
@@ -224,7 +225,7 @@ impl Row<'_> {
             _ if !self.is_alike || line.has_full_stop && !(is_row && line.has_log()) => true,
             (_, Blank, First) if self.is_head || !line.name_cells.is_empty() => true,
             (_, _, Between) if is_row => false,
-            (_, Blank, Last) if is_row && (is_plain || name.is_extra_peer()) => false,
+            (_, Blank, Last) if is_row && (is_plain || is_id || name.is_extra_peer()) => false,
             (_, Prose, _) => !(has_entry || is_row && (is_name || has_noun)),
             (_, Blank, _) => !(line.is_blank_row() || is_name),
         }
@@ -254,7 +255,7 @@ impl Row<'_> {
     fn is_heading(&self) -> bool {
         let line @ Line { name, .. } = self.line;
         let is_row = self.is_alike && line.is_row();
-        let is_phrase = name.words.len() > 1 || name.begins_as_command();
+        let is_phrase = name.words.len() > 1 && name.text.contains(' ') || name.begins_as_command();
         match (self.label, line.content(), self.place) {
             _ if name.text.is_empty() => false,
             (_, Number, First | Apart) if self.lacks_notation() => !(is_row && self.shares(1)),

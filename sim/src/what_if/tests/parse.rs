@@ -119,6 +119,8 @@ fn a_title_or_a_summary_is_not_taken_for_a_peer() {
         ("Round: 12\nServer = [1, 2]\nann = [1]\nben = []", 2),
         ("voters: [1, 2]\nS1: [1, 2]\nS2: [1]", 1),
         ("Ann: 1 1\nBen: 1\nComments (12)", 3),
+        ("a: 1 1\nb: 1\nwith n = 3", 3),
+        ("S_1: 1 1\nS_2: 1\nplan b: 3", 3),
         ("S1,4,4\nS2,4,\nsame as leader,2,1", 3),
         ("(a) 1 1\n(b) 1\n\n(a) 3", 4),
         ("| Leader | S2 very slow |\n|-|-|\n| 1 | |\n| 2 | |", 1),
@@ -164,6 +166,8 @@ fn names_and_titles_of_earlier_versions_are_told_apart() {
         ("Name: ______\nVersion: 1.4\nS1: 1 1\nS2: 1\n(2 rows)", "S1: 1 1/S2: 1"),
         ("A: 1 1\nB: 1\nXTerm: 1\nPossible leaders: A, B", "A: 1 1/B: 1"),
         ("S1 [1]\nS2 []\nCan the entry at index 1 be lost? Yes / No", "S1: 1/S2: -"),
+        ("S1: 1 1\nS2: 1\nmatch index on the leader: 1 2", "S1: 1 1/S2: 1"),
+        ("node,terms,commands\nA,1 2,a b\nB,1,a", "A: 1 2/B: 1"),
         ("mine: 1 1\ntheirs: 1 2", "mine: 1 1/theirs: 1 2"),
         ("S1 has [1, 1].\nS2 has [1].", "S1 has: 1 1/S2 has: 1"),
         ("index,1,2\ncommand,x=1,y=2\nS1,1,1\nS2,1,#N/A", "S1: 1 1/S2: 1"),
@@ -377,6 +381,8 @@ fn nothing_that_tells_logs_apart_is_discarded() {
         assert!(parse(&format!("A: {one}\nB: {one}")).is_ok(), "{one}");
     }
     check_refused(&[("A: 1 2\nx=1 x=5\nB: 1 2\nx=1 x=9", 3), ("A: 1 2\nx=1 x=5\nB: 1\nx=1", 4)]);
+    check_refused(&[("node,log,last command\nA,1 2,buy\nB,1 2,sell", 3)]);
+    check_refused(&[("node,log,commands\nA,1 2,buy buy\nB,1,sell", 3)]);
     check_refused(&[("S1 terms: 1 2\nS1 data: a b\nS2 terms: 1 2\nS2 data: a c", 3)]);
     check(&[("A: 1 2\nx=1 x=5\nB: 1 2\nx=1 x=5", "A: 1 2/B: 1 2")]);
     for log in [
@@ -416,6 +422,8 @@ fn an_empty_log_needs_a_mark_or_a_name_like_the_others() {
         ("ann: 1 1\nben: 1\neve:", 3),
         ("leader = [1, 2]\nfollower_logs = {\na: [1]\nb: [1]\n}", 2),
         ("Machine 12,,\n,,\nann,1,1\nben,1,", 1),
+        ("blue-1: 1\ngreen-1:\nblue-2: 1 2", 2),
+        ("blue-1: 1\nblue-2: 1 2\ngreen-1:", 3),
         ("Q3,,\nS1,1,1\nS2,1,", 1),
         ("Leader election,,\nS1,1,2\nS2,,", 1),
         ("Ann,1,1\nBen next week,,", 2),
