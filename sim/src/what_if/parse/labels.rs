@@ -100,13 +100,17 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
             _ if is_reserved && may_be_name => Odd,
             _ if is_reserved => Title,
             Some(Answer) => Doubtful,
-            _ if name.begins_as_answer() => Odd,
+            _ if name.begins_as_answer() && !begins_like(line, &logs) => Odd,
             _ if is_plain || is_lone_id(lines, line) => Plain,
             _ if name.has_role_or_noun() && is_alike && line.numbers().is_sorted() => Plain,
             _ => Odd,
         }
     };
     Some((lines.iter().enumerate().map(label).collect(), delimiter))
+}
+
+fn begins_like(line: &Line, logs: &[&Line]) -> bool {
+    logs.len() > 1 && logs.iter().all(|it| it.name.words.first() == line.name.words.first())
 }
 
 fn sets_letter(line: &Line) -> bool {

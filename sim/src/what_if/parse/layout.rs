@@ -172,12 +172,7 @@ pub(super) fn doubtful_number(peers: &[Line]) -> Option<ParseError> {
                     })
             }
             // `replica 2 [1]`
-            _ if line.text.contains('[')
-                && !line.body.is_list
-                && peers.iter().any(|it| it.body.is_list) =>
-            {
-                true
-            }
+            _ if line.text.contains('[') && peers.iter().any(|it| it.body.is_list) => true,
             _ if has_gap_after_number(line) && peers.iter().all(|it| columns(it) < 2) => true,
             // `Leader 1 1 2` beside `Follower 2` and `Follower 3`
             Some(id) if name.has_role() => {

@@ -115,7 +115,7 @@ impl Line {
         let first = self.body.cells.first()?.as_ref().filter(|entry| is_number(&entry.text))?;
         let is_loose = self.delimiter == Delimiter::Space && !self.is_variable();
         let has_id = self.name.text.contains(char::is_numeric) || self.name.text.starts_with('(');
-        (is_loose && !has_id).then(|| first.first_number())
+        (is_loose && !has_id && !self.body.is_list).then(|| first.first_number())
     }
 
     /// Returns true if the body reads as a log, which may be empty.

@@ -168,7 +168,9 @@ fn content_lines(text: &str) -> (Vec<Numbered>, Option<usize>) {
 fn drop_outer_brackets(texts: &mut Vec<Numbered>) {
     let whole = texts.iter().map(|(_, text)| text.trim()).collect::<Vec<_>>().join("\n");
     let is_outer = whole.starts_with('{') || whole.starts_with('[') && texts.len() > 1;
-    if is_outer && tokens::outside(&whole).count() == 1 && whole[1..].contains('[') {
+    let has_strings = whole.replace(' ', "").split(',').all(|it| it.contains(r#"":""#));
+    if is_outer && tokens::outside(&whole).count() == 1 && (whole[1..].contains('[') || has_strings)
+    {
         let inner = tokens::group(&whole).map_or("", |(_, content)| content);
         for ((number, _), line) in std::mem::take(texts).into_iter().zip(inner.split('\n')) {
             let members = tokens::split_outside(line, &[',']).into_iter();

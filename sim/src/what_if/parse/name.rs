@@ -76,7 +76,8 @@ impl Name {
             .or(text.split_once(['[', '(', '{']).filter(has_id))
             .map(|it| [it.0, it.1].join(" "));
         let opened = opened.as_deref().unwrap_or(text).trim_start_matches(['(', '[', '{']);
-        let mut all = outside(opened).map(|it| it.1).peekable();
+        let digit = |c| ('₀'..='₉').zip('0'..).find(|it| it.0 == c).map(|it| it.1);
+        let mut all = outside(opened).map(|it| digit(it.1).unwrap_or(it.1)).peekable();
         while let Some(c) = all.next() {
             // The letter of `S_1` and `r-east` is no id.
             if stem.trim().len() == 1 && previous.is_alphabetic() && matches!(c, '-' | '_') {

@@ -168,6 +168,9 @@ fn names_and_titles_of_earlier_versions_are_told_apart() {
         ("S1 [1]\nS2 []\nCan the entry at index 1 be lost? Yes / No", "S1: 1/S2: -"),
         ("S1: 1 1\nS2: 1\nmatch index on the leader: 1 2", "S1: 1 1/S2: 1"),
         ("node,terms,commands\nA,1 2,a b\nB,1,a", "A: 1 2/B: 1"),
+        ("S₁ 1\nS₂ 1 1", "S₁: 1/S₂: 1 1"),
+        ("commit-svc-1: 1 1\ncommit-svc-2: 1 2", "commit-svc-1: 1 1/commit-svc-2: 1 2"),
+        ("Leader [1, 2]\nben [1, 1]", "Leader: 1 2/ben: 1 1"),
         ("mine: 1 1\ntheirs: 1 2", "mine: 1 1/theirs: 1 2"),
         ("S1 has [1, 1].\nS2 has [1].", "S1 has: 1 1/S2 has: 1"),
         ("index,1,2\ncommand,x=1,y=2\nS1,1,1\nS2,1,#N/A", "S1: 1 1/S2: 1"),
@@ -319,6 +322,7 @@ fn json_may_enclose_the_logs() {
         ("{\"n1\": [1, 2],\n \"n2\": []}", "n1: 1 2/n2: -"),
         ("{\n\"ann\": [1, 2],\n\"ben\": [1]\n}", "ann: 1 2/ben: 1"),
         (r#"{"a": [1, 2], "b": [1]}"#, "a: 1 2/b: 1"),
+        (r#"{"a": "1 2", "b": "1"}"#, "a: 1 2/b: 1"),
         ("[[1, 2],\n [1]]", "1 2/1"),
     ]);
 }
