@@ -100,6 +100,7 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
             _ if is_reserved && may_be_name => Odd,
             _ if is_reserved => Title,
             Some(Answer) => Doubtful,
+            _ if name.words.get(..2).is_some_and(has_field) => Doubtful,
             _ if name.begins_as_answer() && !begins_like(line, &logs) => Odd,
             _ if is_plain || is_lone_id(lines, line) => Plain,
             _ if name.has_role_or_noun() && is_alike && line.numbers().is_sorted() => Plain,

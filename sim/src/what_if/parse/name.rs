@@ -104,8 +104,7 @@ impl Name {
         let may_be_log = words.iter().any(|it| it == "leader") && !has_field(&words);
         let keyword = Keyword::of(&words.concat()).filter(|_| !may_be_log);
         // `nextIndex for S2`
-        let starts = [words.get(..1), words.get(..2).filter(|it| !has_field(&it[1..]))];
-        let field = starts.into_iter().flatten().any(has_field).then_some(Keyword::Variable);
+        let field = words.get(..1).filter(|it| has_field(it)).map(|_| Keyword::Variable);
         let corner = (text == "i").then_some(Keyword::Corner);
         Self { text: text.into(), words, keyword: keyword.or(field).or(corner) }
     }

@@ -155,6 +155,7 @@ impl Row<'_> {
             (Plain | Unnamed, List, First) if self.may_be_indexes() => self.is_typed_log(),
             (Plain, List, First) if self.is_head && line.numbers() == [1] => !self.is_as_wide(),
             (Plain, List | Number, Last) if is_cell => !self.has_sum(),
+            (Plain, List, _) if name.text.ends_with('?') && !line.is_row() => false,
             (Plain, List, _) if !self.is_alike && line.numbers().len() == 1 => self.fits(),
             (Plain | Unnamed, List, _) | (Unnamed, Number, _) => true,
             (Peer, Number, place) if name.pattern().is_empty() => self.is_alike && place != Apart,
