@@ -2,7 +2,7 @@
 
 use super::body::{is_assignment, is_box};
 use super::entry::Entry;
-use super::line::Line;
+use super::line::{Line, split_remark};
 use super::name::{Name, describes_peer};
 use super::report::{ParseError, Problem};
 use super::tokens::{is_number, items, means_nothing, plain};
@@ -55,11 +55,12 @@ pub(super) fn read_ends(peers: &mut [Line]) -> Result<(), ParseError> {
         let has_only_terms = !body.has_commands && body.entries().all(is_bare);
         let is_command = |(at, text): &(usize, &String)| {
             let is_write = is_assignment(text) && !describes_peer(text) && !body.is_list;
-            // `2[noop]`
+            let is_comment = split_remark(&plain(written)).1.contains(*text);
+            // The command of `2[noop]` follows its term without a space.
             let is_attached = is_box(text)
                 && written.split(*text).next().is_some_and(|it| it.ends_with(char::is_numeric));
             *at == 0 && (lacks_command || is_write || is_attached)
-                || Name::new(text).begins_as_command()
+                || Name::new(text).begins_as_command() && !is_comment
         };
         let command = body.remarks.iter().enumerate().find(is_command).map(|it| it.1.clone());
         if let Some(text) = command.filter(|_| has_only_terms) {

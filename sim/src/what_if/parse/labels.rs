@@ -54,7 +54,7 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
     let model = &logs[0].name;
     let are_unnamed =
         logs.iter().all(|it| it.name == *model) && (model.is(Corner) || model.is(Variable));
-    // Otherwise `i` stands for the index.
+    // `i` names a peer beside `ii` or `j`, and otherwise the indexes.
     let is_i_followed = lines.iter().any(|it| it.name.words == ["ii"] || it.name.words == ["j"]);
     let label = |(at, line @ Line { name, .. }): (usize, &Line)| {
         let is_alike = line.delimiter == delimiter;
@@ -66,7 +66,7 @@ pub(super) fn labels(lines: &[Line]) -> Option<(Vec<Label>, Delimiter)> {
         match name.keyword {
             _ if line.is_comment => Text,
             _ if are_unnamed && name == model => Unnamed,
-            // `Crashed: S2`
+            // `Crashed: S2` is about a peer that has its log in another line.
             _ if name.text.is_empty()
                 && line.is_row()
                 && line.body.is_down

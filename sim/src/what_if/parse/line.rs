@@ -250,7 +250,7 @@ impl Line {
 }
 
 /// Splits before `<-`, `//` or `#`, and drops that sign.
-fn split_remark(line: &str) -> (&str, &str) {
+pub(super) fn split_remark(line: &str) -> (&str, &str) {
     let sign = |(at, c): (usize, char)| {
         let (before, after) = line.split_at(at);
         let is_comment = c == '#'

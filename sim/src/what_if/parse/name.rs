@@ -46,7 +46,7 @@ impl Keyword {
             (&[CORNERS, INDEXES], Some(Self::Index)),
             (&[QUALIFIERS, "leader theirs", DIGITS], None),
             (&[QUALIFIERS, "leader", VARIABLES, INDEXES], Some(Self::Variable)),
-            (&["total sum count 合计 总计"], Some(Self::Total)),
+            (&["total sum 合计 总计"], Some(Self::Total)),
             (&[TITLES, DIGITS], Some(Self::Title)),
             (&[ANSWERS], Some(Self::Answer)),
         ];
@@ -207,6 +207,7 @@ impl Name {
     pub(super) fn names_several(&self) -> bool {
         let text = String::from_iter(outside(&self.text).map(|it| it.1));
         let text = text.replace(" and ", ",").replace("..", ",");
+        // Each cut parses the name again, so their number is limited.
         let mut cuts = text.match_indices([',', '&', '/', '+', '-', '~', '和']).take(4);
         let has_two_ids = cuts.any(|(at, sign)| {
             let rest = text[at + sign.len()..].split([',', '/']).next().unwrap_or_default();
@@ -221,7 +222,7 @@ impl Name {
     }
 
     pub(super) fn is_extra_peer(&self) -> bool {
-        EXTRA_PEERS.split(' ').any(|it| self.words == [it])
+        self.words.last().is_some_and(|word| EXTRA_PEERS.split(' ').any(|it| it == word))
     }
 
     pub(super) fn begins_as_command(&self) -> bool {

@@ -138,7 +138,7 @@ impl Row<'_> {
             _ if !is_above || !self.may_be_indexes() => false,
             Title => true,
             Unnamed => self.is_head || has_no_terms && line.numbers()[0] == 0 && !line.body.is_list,
-            Odd if name.is_label() => has_no_terms,
+            Odd if name.is_label() || name.is_extra_peer() => has_no_terms,
             Odd if self.is_head && (name.keyword.is_some() || self.fills_no_gap()) => true,
             Odd => has_no_terms || self.lacks_notation(),
             Plain => self.is_head && (has_no_terms || self.lacks_notation()),
@@ -232,14 +232,14 @@ impl Row<'_> {
         }
     }
 
-    /// Returns true for `Version: 1.4` beside bare terms, for a field to fill in, and for a question.
+    /// Returns true for `Version: 1.4` or a date beside bare terms, a field to fill in, and a question.
     fn has_other_form(&self) -> bool {
         let line @ Line { name, text, .. } = self.line;
         let is_bare = |it: &Line| it.body.entries().all(Entry::is_number);
         let logs = self.others.iter().filter(|it| !it.numbers().is_empty());
         let is_question = !line.is_row() && name.words.len() > 3 && text.contains("? ");
         let is_unlike = !is_bare(line) && logs.map(|it| is_bare(it)).min() == Some(true);
-        is_unlike && !name.is_extra_peer()
+        is_unlike && (self.label == Title || matches!(line.numbers()[..], [2000..2100]))
             || is_question
             || line.is_blank() && text.contains("_____")
     }
@@ -252,16 +252,18 @@ impl Row<'_> {
         !has_id && matches!(&body.remarks[..], [list] if list.split([',', '>']).all(is_peer))
     }
 
-    /// Returns true for `Round: 4` above `[1, 1]`, and for `Other side:` between two ids.
+    /// Returns true for `Week: 4` above `[1, 1]`, and for `Other side:` between two ids.
     fn is_heading(&self) -> bool {
         let line @ Line { name, .. } = self.line;
         let is_row = self.is_alike && line.is_row();
         let is_phrase = name.words.len() > 1 && name.text.contains(' ') || name.begins_as_command();
         match (self.label, line.content(), self.place) {
-            _ if name.text.is_empty() => false,
-            (_, Number, First | Apart) if self.lacks_notation() => !(is_row && self.shares(1)),
-            (Odd, _, place) if is_phrase && !name.has_role_or_noun() && self.fills_no_gap() => {
-                !line.has_entry() || place == First && !is_row && !self.shares(1)
+            _ if name.text.is_empty() || name.is_extra_peer() => false,
+            (Title, Number, First) | (Odd, Number, Apart) if self.lacks_notation() => {
+                !(is_row && self.shares(1))
+            }
+            (Odd, ..) if is_phrase && !name.has_role_or_noun() && self.fills_no_gap() => {
+                !line.has_entry()
             }
             _ => false,
         }
