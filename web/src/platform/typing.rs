@@ -53,7 +53,7 @@ pub(crate) fn expect_only(selector: Option<&str>) {
 pub(crate) fn hand_over() {
     let Some((area, selector)) = STAND_IN.with_borrow(Clone::clone) else { return };
     let Some(field) = field(selector) else { return };
-    if area.matches(":focus") == Ok(true) {
+    if is_stand_in_focused() {
         let _ = field.focus();
     }
     expect_only(None);
@@ -67,12 +67,8 @@ pub(crate) fn hand_over() {
     append(&field, rest, (&field, "input"));
 }
 
-/// Adds text to a field, or to its stand-in.
-pub(crate) fn type_into(selector: &str, text: &str) {
-    if let Some(field) = STAND_IN.with_borrow(|it| Some(it.clone()?.0)).or_else(|| field(selector))
-    {
-        append(&field, text, (&field, "input"));
-    }
+pub(crate) fn is_stand_in_focused() -> bool {
+    STAND_IN.with_borrow(|it| it.as_ref().is_some_and(|it| it.0.matches(":focus") == Ok(true)))
 }
 
 /// Adds text, and tells the page with an event of this kind.

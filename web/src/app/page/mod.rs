@@ -677,7 +677,7 @@ fn is_described_by_diagram(selected: &Selection) -> bool {
 }
 
 fn listen_to_window(link: &html::Scope<App>) {
-    listen("keydown", link.callback(Msg::Key));
+    typing::listen_for_keys(link.callback(Msg::Key));
     listen(
         "click",
         Callback::from(|event: MouseEvent| {

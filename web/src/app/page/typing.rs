@@ -4,8 +4,11 @@
 //! the page.
 
 use std::cell::Cell;
+use std::pin::pin;
 use std::rc::Rc;
+use std::task::{self, Waker};
 
+use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -41,6 +44,26 @@ pub(super) fn watch_attention() -> Rc<Cell<Typing>> {
     };
     listen("focusin", Callback::from(focused));
     typing
+}
+
+/// Lets the page handle each key before the browser acts on it.
+///
+/// After a slow render, yew pauses its queue until a timer fires. By then it would be too late to
+/// focus a field for the key, or to cancel it.
+pub(super) fn listen_for_keys(on_key: Callback<KeyboardEvent>) {
+    let pressed = move |event: KeyboardEvent| {
+        on_key.emit(event.clone());
+        // If the field replaced its stand-in now, it would miss this event, and Enter would not send.
+        if !typing::is_stand_in_focused() {
+            spawn_local(async { run_yew_queue() });
+        }
+    };
+    listen("keydown", Callback::from(pressed));
+}
+
+/// The first poll does all the work. Two awaited flushes would wake each other for ever.
+fn run_yew_queue() {
+    let _ = pin!(yew::scheduler::flush()).poll(&mut task::Context::from_waker(Waker::noop()));
 }
 
 fn has_target(event: &Event, selector: &str) -> bool {
@@ -91,13 +114,9 @@ impl App {
         {
             return false;
         }
-        if let Some(field) = self.text_field(session) {
+        if self.text_field(session).is_some() {
             self.focus_text_field(session);
             self.typing.set(Typing::Begun);
-            // After a slow render, yew delivers keys that the browser has already dropped.
-            if event.event_phase() == Event::NONE {
-                typing::type_into(field, &event.key());
-            }
             return true;
         }
         // None of the fields of these views is the obvious one. So a letter does nothing until the
