@@ -17,12 +17,13 @@ use crate::sh;
 use crate::tools;
 
 /// The released versions and their commits. Programs that were written for them must still compile.
-pub(crate) const RELEASES: [Release; 5] = [
+pub(crate) const RELEASES: [Release; 6] = [
     Release { version: "0.1.0", commit: "7066ada", libraries: 4, may_grow: true },
     Release { version: "0.2.0", commit: "e2751e5", libraries: 5, may_grow: true },
     Release { version: "0.3.0", commit: "3d41ff8c", libraries: 5, may_grow: false },
     Release { version: "0.4.0", commit: "c52ac346", libraries: 6, may_grow: false },
     Release { version: "0.5.0", commit: "a7d89e95", libraries: 6, may_grow: false },
+    Release { version: "0.6.0", commit: "8693c052", libraries: 6, may_grow: false },
 ];
 
 /// The published libraries, the newest last. Each may depend on those before it.

@@ -350,6 +350,7 @@ mod tests {
             include_str!("../../tests/samples/0.3.0/commands.txt"),
             include_str!("../../tests/samples/0.4.0/commands.txt"),
             include_str!("../../tests/samples/0.5.0/commands.txt"),
+            include_str!("../../tests/samples/0.6.0/commands.txt"),
         );
         let ours: Vec<_> =
             kept.lines().filter_map(|line| line.strip_prefix("cargo xtask ")).collect();

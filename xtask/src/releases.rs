@@ -58,12 +58,16 @@ pub(crate) fn check(project: &Project) -> Result<()> {
     sh::run(&mut sh::command(program, &project.root))
 }
 
-/// Builds `raft-kv-server` of 0.4.0, the first release that has it.
+/// Builds `raft-kv-server` of 0.4.0, the first release that has it, and of the latest release.
 ///
 /// # Errors
-/// The history lacks that release, or it does not compile.
-pub(crate) fn first_server(project: &Project) -> Result<PathBuf> {
-    let [_, _, _, Release { version, commit, .. }, ..] = RELEASES;
+/// The history lacks one of them, or it does not compile.
+pub(crate) fn servers(project: &Project) -> Result<[PathBuf; 2]> {
+    let [_, _, _, first, .., latest] = &RELEASES;
+    Ok([server(project, first)?, server(project, latest)?])
+}
+
+fn server(project: &Project, Release { version, commit, .. }: &Release) -> Result<PathBuf> {
     let folder = project.target_dir().join("releases").join(format!("server-{version}"));
     let program = sh::executable(&folder.join("target").join("debug"), "raft-kv-server");
     if !program.is_file() {

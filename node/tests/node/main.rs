@@ -31,6 +31,7 @@ fn every_option_of_the_released_server_is_still_there() {
     let kept = concat!(
         include_str!("../../../tests/samples/0.4.0/commands.txt"),
         include_str!("../../../tests/samples/0.5.0/commands.txt"),
+        include_str!("../../../tests/samples/0.6.0/commands.txt"),
     );
     let lines: Vec<_> = kept.lines().filter_map(|it| it.strip_prefix("raft-kv-server ")).collect();
     assert!(!lines.is_empty());

@@ -139,12 +139,11 @@ pub(super) fn nodes(project: &Project) -> Result<Outcome> {
     if let Some(reason) = without_releases(project) {
         return Ok(Outcome::passed_but(&reason));
     }
-    let server = releases::first_server(project)?;
-    real_nodes_with(
-        project,
-        "long-node",
-        &[requests, ("RELEASED_SERVER", &server.to_string_lossy())],
-    )
+    for server in releases::servers(project)? {
+        let variables = [requests, ("RELEASED_SERVER", &server.to_string_lossy())];
+        real_nodes_with(project, "long-node", &variables)?;
+    }
+    Ok(Outcome::Passed)
 }
 
 pub(super) fn labs(project: &Project) -> Result<Outcome> {

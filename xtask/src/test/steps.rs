@@ -71,7 +71,7 @@ pub(super) const STEPS: &[Step] = &[
     long("long-captions", "test 100,000 typed logs, 20,000 rearranged log files, and the captions of 2,000 visits", long::captions),
     long("long-solutions", "test the correct JavaScript solutions with more seeds", long::solutions),
     long("long-stages", "check that each mutant of two JavaScript Rafts fails a stage or is listed as correct", long::stages),
-    long("long-node", "test real servers (100,000 requests, upgrade from 0.4.0) and 20,000 simulated clusters", long::nodes),
+    long("long-node", "test real servers (100,000 requests, rolling upgrades) and 20,000 simulated clusters", long::nodes),
     long("long-labs", "check that classic bugs in Go Rafts are found and runs reproduce on three Go versions and older ones", long::labs).needs(FOR_GO),
     long("long-mutants", "check that every unlisted mutant of a Go Raft and its service is caught", long::mutants).needs(FOR_GO),
     long("long-platforms", "compile Rust and Go for macOS and Windows; reproduce a stress seed on arm64", long::platforms).needs(&[&PIP, &QEMU]),
