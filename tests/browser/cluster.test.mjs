@@ -197,14 +197,16 @@ test("what is typed while time runs stays as it is typed", async (t) => {
   await tree.getByRole("button", { name: "Show mine" }).waitFor();
   await page.getByRole("button", { name: "New run" }).click();
   const dialog = page.getByRole("dialog", { name: "New run" });
+  await dialog.getByRole("combobox", { name: "Spare machines" }).selectOption("4");
   await dialog.getByRole("button", { name: /^More settings/ }).click();
-  await dialog.getByRole("button", { name: "Logs and members" }).click();
-  await dialog.getByRole("textbox", { name: "Spare machines" }).waitFor();
+  await dialog.getByRole("button", { name: "Logs and bugs" }).click();
   assert.equal(await dialog.getByLabel("Peers", { exact: true }).count(), 1);
   await dialog.getByRole("radio", { name: /^One country/ }).check({ force: true });
   await dialog.getByRole("combobox", { name: "Peers", exact: true }).selectOption("7");
   await dialog.getByRole("button", { name: "Start", exact: true }).click();
-  await until(page, ({ peers }) => peers.length === 7);
+  // Seven peers leave room for only two of the four spare machines.
+  await until(page, ({ peers }) => peers.length === 9);
+  assert.equal(await page.evaluate(() => window.raft.scenario().peers), 7);
   assert.equal(await page.evaluate(() => window.raft.scenario().settings.far_stores), 2);
   await assertSound(page, browser);
 });

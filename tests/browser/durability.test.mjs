@@ -107,7 +107,7 @@ test("a new run is saved with its settings, beside the old cluster", async (t) =
   await toolbar(page, "New run");
   await page.getByRole("combobox", { name: "Peers", exact: true }).selectOption("3");
   await press(page, /^More settings/);
-  await press(page, "Logs and members");
+  await press(page, "Logs and bugs");
   await page.getByRole("combobox", { name: "Entries per message" }).selectOption("one");
   await press(page, "Start", { exact: true });
   await until(page, ({ peers, saved }) => saved && peers.length === 3);

@@ -4,8 +4,8 @@ use raft_sim::World;
 
 use crate::i18n::Lang;
 use crate::model::inside::caption::InsideClaim;
-use crate::model::narration::{Caption, Claim, Narration, Outlook, Scope};
-use crate::model::reader::Words;
+use crate::model::narration::{Caption, Narration, Scope};
+use crate::model::reader::{Wait, Words};
 
 pub(crate) fn cluster_words(world: &World, scope: Scope, lang: Lang) -> Words {
     words_of(&Narration::caption(world, scope).0, world, lang)
@@ -13,9 +13,14 @@ pub(crate) fn cluster_words(world: &World, scope: Scope, lang: Lang) -> Words {
 
 pub(crate) fn words_of(caption: &Caption, world: &World, lang: Lang) -> Words {
     let (headline, explanation) = lang.caption(caption);
-    let tells_fate = matches!(caption.why.first(), Some(Claim::Outlook(Outlook::Write { .. })));
-    let is_repeated = tells_fate || matches!(caption.what, Claim::Outlook(_));
-    Words { headline, explanation, is_repeated, is_urgent: Narration::awaits_reply(world) }
+    let is_of_request =
+        || Narration::own_request(world).is_some_and(|it| caption.what.is_about(it));
+    let wait = match Narration::awaits_reply(world) {
+        true if is_of_request() => Wait::Nothing,
+        true => Wait::Headline,
+        false => Wait::WhileMoving,
+    };
+    Words { headline, explanation, wait }
 }
 
 /// `shown` may be from the middle of an event. `now` is the world of the timeline.
@@ -24,13 +29,13 @@ pub(crate) fn inside_words(shown: &World, now: &World, peer: u64, lang: Lang) ->
     let fate = Narration::fate_of_write(now).filter(|_| claim.is_of_crash());
     Words {
         headline: lang.inside_headline(&claim, shown, peer),
-        is_repeated: fate.is_some(),
         explanation: match fate {
             // The headline has told the fate already.
             Some(_) if claim.is_of_own_reply(now) => lang.inside_explanation(&claim),
             Some(fate) => lang.claim(&fate.into()),
             None => lang.inside_explanation(&claim),
         },
-        is_urgent: false,
+        // The phases of a `Ready` take next to no time, and each has its own picture.
+        wait: Wait::Everything,
     }
 }

@@ -15,6 +15,7 @@ texts! {
     down { "down" "宕机" }
     stopped { "stopped" "已停止" }
     paused { "paused" "已暂停" }
+    spare { "spare" "备用" }
     no_peer { "no peer" "无节点" }
     term_is(term: u64) { "term {term}" "任期 {term}" }
     peer_down(id: impl Display) { "Peer {id}, down" "节点 {id}，宕机" }

@@ -66,7 +66,7 @@ texts! {
     ask_why { "Why?" "为什么？" }
     why_forgotten { "This event is too old to explain here." "这个事件太早了，无法在这里解释。" }
     show_in_events { "Show it among all events" "在全部事件中查看" }
-    paused_after_command { "Paused: play on to see what follows" "已暂停：继续播放才能看到结果" }
+    paused_after_command { "Paused: play on" "已暂停：继续播放" }
     share_step { "The link opens the lesson at this step." "链接会从这一步打开课程。" }
     preview_of_embed { "How it looks in a web page" "在网页中的样子" }
     the_server { "Server" "服务器" }

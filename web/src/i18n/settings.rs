@@ -205,14 +205,6 @@ fn clients(lang: Lang, name: &str) -> Option<Row> {
 
 fn logs(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
-        "spares" => (
-            say!(lang, &"Spare machines", &"备用机器数"),
-            say!(
-                lang,
-                &"They have no peer at first: members can be added there",
-                &"起初没有节点，可在其上添加成员"
-            ),
-        ),
         "broadcast_commit" => (
             say!(lang, &"Broadcast commits", &"立即通知提交"),
             say!(
@@ -292,7 +284,9 @@ texts! {
     settings_elections { "Elections" "选举" }
     settings_network { "Network and disks" "网络与磁盘" }
     settings_clients { "Clients and reads" "客户端与读" }
-    settings_logs { "Logs and members" "日志与成员" }
+    settings_logs { "Logs and bugs" "日志与错误" }
+    spare_machines { "Spare machines" "备用机器数" }
+    spare_machines_hint { "They have no peer at first: members can be added there" "起初没有节点，可在其上添加成员" }
     settings_engine { "Engine" "引擎" }
     group_changed(group: &str) { "{group}, changed" "{group}，有改动" }
     usual(value: &str) { "default: {value}" "默认：{value}" }

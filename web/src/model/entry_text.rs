@@ -1,7 +1,8 @@
 //! Describes a log entry in a few characters, for the card that shows the entry in the logs.
 
 use prost::Message as _;
-use raft_core::eraftpb::{Entry, EntryType};
+use raft_core::conf_change_of;
+use raft_core::eraftpb::{ConfChangeType, Entry, EntryType};
 use raft_core::proto::raft_cmdpb::{RaftCmdRequest, Request};
 use raft_sim::{Op, World, abridged};
 
@@ -25,7 +26,7 @@ pub fn entry_text(entry: &Entry) -> String {
 /// As [`entry_text`], with room for this many characters.
 pub fn entry_text_within(entry: &Entry, room: usize) -> String {
     if entry.entry_type != i32::from(EntryType::EntryNormal) {
-        return "±1".into();
+        return shortened(&members_text(entry), room.max(1));
     }
     let Ok(command) = RaftCmdRequest::decode(entry.data.clone()) else { return "…".into() };
     match &command.requests[..] {
@@ -72,6 +73,24 @@ pub fn written_pair(entry: &Entry) -> Option<(String, String)> {
     Some((text(&put.key), text(&put.value)))
 }
 
+/// `+P6` adds or promotes peer 6, `−P5` removes peer 5, and `P5→L` makes it a learner.
+fn members_text(entry: &Entry) -> String {
+    let change = conf_change_of(entry).ok().flatten().unwrap_or_default();
+    let command = RaftCmdRequest::decode(change.context).unwrap_or_default();
+    let admin = command.admin_request.unwrap_or_default();
+    let several = admin.change_peer_v2.into_iter().flat_map(|it| it.changes);
+    let texts = admin.change_peer.into_iter().chain(several).map(|change| {
+        let store = change.peer.unwrap_or_default().store_id;
+        match change.change_type() {
+            ConfChangeType::AddNode => format!("+P{store}"),
+            ConfChangeType::RemoveNode => format!("−P{store}"),
+            ConfChangeType::AddLearnerNode => format!("P{store}→L"),
+        }
+    });
+    // An entry without changes leaves the joint configuration. The paper calls it C_new.
+    texts.reduce(|all, next| all + " " + &next).unwrap_or_else(|| "C-new".into())
+}
+
 fn request_text(request: &Request, room: usize) -> String {
     if let Some(put) = &request.put {
         return fitted_pair(&put.key, "=", &put.value, room);
@@ -101,6 +120,22 @@ fn text(bytes: &[u8]) -> String {
 mod tests {
     use super::*;
     use raft_sim::{Command, Scenario};
+
+    #[test]
+    fn a_change_of_members_names_its_peer_and_its_kind() {
+        use raft_sim::{Command, MemberChange, Role, Scenario};
+        for (store, role, text) in
+            [(6, Role::Voter, "+P6"), (6, Role::Learner, "P6→L"), (5, Role::Gone, "−P5")]
+        {
+            let mut world = World::new(&Scenario { spares: 1, ..Scenario::new(1) }).unwrap();
+            world.run_until(3_000_000);
+            let changes = vec![MemberChange { store, role }];
+            world.apply(Command::request(Op::Members { changes })).unwrap();
+            world.run_until(6_000_000);
+            let log = world.node(1).unwrap().peer().unwrap().raft().log().all_entries().unwrap();
+            assert!(log.iter().any(|entry| entry_text(entry) == text), "{text}");
+        }
+    }
 
     #[test]
     fn entries_are_told_in_a_few_characters() {

@@ -38,6 +38,13 @@ pub(super) fn top_speed(world: &World) -> f64 {
     }
 }
 
+/// Below this speed the picture crawls: a message takes over six seconds.
+#[expect(clippy::cast_precision_loss, reason = "a few seconds")]
+pub(super) fn lowest_moving_speed(world: &World) -> f64 {
+    let latency = world.scenario().settings.latency;
+    u64::midpoint(latency.min_us, latency.max_us).max(1) as f64 / (9 * FLIGHT_US) as f64
+}
+
 /// The average election time-out.
 fn timeout_us(world: &World) -> u64 {
     let settings = &world.scenario().settings;

@@ -7,7 +7,8 @@ use super::stores::{hearing, voters};
 
 /// The interval between two automatic writes.
 pub const WRITE_EVERY_US: u64 = 250_000;
-const OWN_KEY: &str = "a";
+/// The key that the cards and menus write.
+pub const OWN_KEY: &str = "a";
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Suggestion {

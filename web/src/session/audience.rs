@@ -16,22 +16,16 @@ pub(crate) struct Audience {
     pub(crate) lang: Lang,
     /// The peer whose inside is shown. None for the whole cluster.
     pub(crate) inside: Option<u64>,
-    /// False if there is room only for the headline.
-    pub(crate) sees_explanation: bool,
 }
 
 impl Audience {
     fn words(self, world: &World, scope: Scope) -> Words {
-        let mut words = match self.inside {
+        match self.inside {
             Some(peer) => DeferredCode::loaded()
                 .map(|code| code.run(|| inside_words(world, world, peer, self.lang)))
                 .unwrap_or_default(),
             None => cluster_words(world, scope, self.lang),
-        };
-        if !self.sees_explanation {
-            words.explanation.clear();
         }
-        words
     }
 }
 

@@ -7,7 +7,7 @@ use raft_sim::internal::inside::Phase;
 
 use super::inside;
 use super::oracle::Oracle;
-use super::pacing::Viewer;
+use super::viewer::Viewer;
 use crate::model::inside::controls::Control;
 use crate::model::narration::{Narration, Outcome};
 use crate::model::simulation::PhaseMove;

@@ -1,13 +1,16 @@
 //! Tests of what a visitor does and reads: gestures, steps and captions, without a browser.
 
+mod actions;
 mod cards;
 mod inside;
 mod oracle;
 mod outcomes;
 mod pacing;
+mod random_pacing;
 mod steps;
 mod stories;
 mod table;
+mod viewer;
 mod visit;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,112 +1,89 @@
 //! Slow motion waits for the reader, and changes nothing else.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use raft_sim::{Command, Op, World};
 
-use crate::explain::caption::{cluster_words, inside_words};
-use crate::i18n::Lang;
-use crate::model::first_run::first_run;
-use crate::model::reader::{Describe, Words};
-use crate::model::simulation::Simulation;
-
-/// Watches a first visit, as the page plays it.
-#[derive(Clone)]
-pub(super) struct Viewer {
-    pub(super) simulation: Simulation,
-    /// The peer whose inside is shown.
-    pub(super) inside: Option<u64>,
-    pub(super) frame_ms: f64,
-    is_reading: bool,
-    now_ms: f64,
-    /// Each caption, and the real time at which it appeared.
-    captions: Vec<(Words, f64)>,
-}
+use super::viewer::{Shown, Viewer, has_committed, time_to_read_ms};
+use crate::model::narration::{Claim, Log};
 
 impl Viewer {
-    pub(super) fn new() -> Self {
-        let mut simulation = Simulation::new(&first_run(), true).unwrap();
-        simulation.playback_mut().start_slow_motion();
-        let (inside, captions) = (None, Vec::new());
-        Self {
-            simulation,
-            inside,
-            frame_ms: 1_000.0 / 60.0,
-            is_reading: true,
-            now_ms: 0.0,
-            captions,
-        }
-    }
-
-    pub(super) fn frame(&mut self) {
-        let (inside, scope) = (self.inside, self.simulation.scope());
-        let describe: Describe<'_> = &|world| match inside {
-            Some(peer) => inside_words(world, world, peer, Lang::En),
-            None => cluster_words(world, scope, Lang::En),
-        };
-        self.now_ms += self.frame_ms;
-        self.simulation.frame_with_caption(
-            self.now_ms,
-            self.is_reading.then_some(describe),
-            || true,
-        );
-        let words = self.simulation.abridged(describe(self.simulation.world()));
-        let text = |words: &Words| (words.headline.clone(), words.explanation.clone());
-        if self.captions.last().is_none_or(|(last, _)| text(last) != text(&words)) {
-            self.captions.push((words, self.now_ms));
-        }
-    }
-
-    /// Returns the real time until `is_seen` holds, in seconds.
-    fn watch(&mut self, is_seen: impl Fn(&World) -> bool) -> f64 {
-        let start_ms = self.now_ms;
-        while !is_seen(self.simulation.world()) {
-            self.frame();
-            assert!(self.now_ms < start_ms + 200_000.0, "{:#?}", self.captions);
-        }
-        (self.now_ms - start_ms) / 1_000.0
+    /// Watches a first visit until `writes` writes have begun.
+    fn after(writes: u64) -> Self {
+        let mut viewer = Self::new();
+        viewer.watch(|world| world.last_request() >= writes);
+        viewer
     }
 
     fn write(&mut self, value: &str) -> f64 {
-        let put = Command::request(Op::Put { key: "a".into(), value: value.into() });
-        self.simulation.apply_own(&[put]).unwrap();
+        self.act(&[Command::request(Op::Put { key: "a".into(), value: value.into() })]);
         self.watch(|world| world.requests().all(|request| request.outcome.is_some()))
     }
 
-    /// Asserts that each caption from the one at `first` on stood long enough for 250 words a
-    /// minute. Only those words count that have not been read before.
+    /// Asserts that each caption from the one at `first` on stood long enough for its headline,
+    /// and for the sentences that have not been read before.
     fn assert_readable(&self, first: usize) {
-        let words =
-            |text: &str| text.split(' ').filter(|it| it.contains(char::is_alphanumeric)).count();
-        let mut read = BTreeMap::new();
-        for pair in self.captions[first..].windows(2) {
-            let ((shown, since_ms), until_ms) = (&pair[0], pair[1].1);
-            let kind: String = shown.explanation.matches(char::is_alphabetic).collect();
-            let is_new = read.insert(kind, ()).is_none() && !shown.is_repeated;
-            let count = words(&shown.headline) + if is_new { words(&shown.explanation) } else { 0 };
-            let needed_ms = f64::from(u32::try_from(count).unwrap()) * 240.0;
-            assert!(until_ms - since_ms >= needed_ms, "{shown:?} in {:#?}", self.captions);
+        let mut read = BTreeSet::<String>::new();
+        for (at, shown) in self.shown[..self.shown.len() - 1].iter().enumerate() {
+            let Shown { words, stood_ms, .. } = shown;
+            let sentences = words.explanation.split(". ");
+            let new = sentences.filter(|it| read.insert(it.matches(char::is_alphabetic).collect()));
+            let needed_ms: f64 = new.chain([&*words.headline]).map(time_to_read_ms).sum();
+            assert!(at < first || *stood_ms >= needed_ms, "{words:?} in {}", self.transcript());
         }
-    }
-}
-
-fn has_committed(index: u64) -> impl Fn(&World) -> bool {
-    move |world| {
-        world
-            .nodes()
-            .filter_map(|(_, node)| node.peer())
-            .any(|it| it.raft().log().committed() >= index)
     }
 }
 
 #[test]
-fn each_caption_of_a_first_visit_can_be_read_and_is_explained_once() {
+fn each_caption_of_a_first_visit_can_be_read_and_an_explanation_is_waited_for_once() {
     let mut viewer = Viewer::new();
     viewer.watch(has_committed(6));
     viewer.assert_readable(0);
-    let commits = viewer.captions.iter().filter(|(words, _)| words.headline.contains("is safe"));
-    let explained: Vec<_> = commits.map(|(words, _)| !words.explanation.is_empty()).collect();
-    assert_eq!(explained, [true, false, false, false, false]);
+    let is_commit = |it: &&Shown| matches!(it.caption.what, Claim::Log(Log::Safe { .. }));
+    let times: Vec<_> = viewer.shown.iter().filter(is_commit).map(|it| it.stood_ms).collect();
+    assert!(times.len() == 5 && times[1..].iter().all(|later| *later < times[0]), "{times:?}");
+}
+
+#[test]
+fn a_leader_is_seen_soon_and_writes_can_be_followed() {
+    let mut viewer = Viewer::new();
+    let elected = viewer.watch(|world| world.leader().is_some());
+    assert!(elected < 7.0, "the first leader after {elected} s");
+    assert!(viewer.world().leader() <= Some(3), "4 and 5 are far away");
+    // The first commit also waits for its explanation.
+    viewer.watch(|world| world.last_request() >= 3);
+    let written = viewer.watch(|world| world.last_request() >= 4);
+    assert!((3.0..8.0).contains(&written), "a write takes {written} s");
+    // Skip the first request, because it has to find the leader.
+    assert!(viewer.world().requests().skip(1).all(|request| request.attempts == 1));
+}
+
+#[test]
+fn a_visitor_can_wait_for_log_gc_and_a_snapshot() {
+    let mut viewer = Viewer { frame_ms: 100.0, ..Viewer::after(1) };
+    let truncated =
+        |world: &World, id| world.node(id).unwrap().peer().unwrap().storage().truncated().index;
+    viewer.act(&[Command::Crash { peer: 5 }]);
+    let compacted = viewer.watch(|world| truncated(world, 3) > 0);
+    assert!(compacted < 150.0, "log GC after {compacted} s");
+    viewer.act(&[Command::Restart { peer: 5 }]);
+    let installed = viewer.watch(|world| truncated(world, 5) > 0);
+    assert!(installed < 10.0, "a snapshot after {installed} s");
+}
+
+#[test]
+fn the_next_leader_is_seen_soon_after_the_cards_that_crash_and_cut() {
+    let mut viewer = Viewer { frame_ms: 50.0, ..Viewer::new() };
+    for writes in [1, 2, 3, 5, 8, 12] {
+        viewer.watch(|world| world.last_request() >= writes);
+        for card in [0, 1] {
+            let (mut viewer, before) = (viewer.clone(), viewer.world().leader());
+            viewer.click_card(card);
+            let seconds = viewer.watch(|world| ![None, before].contains(&world.leader()));
+            println!("card {card} after {writes} writes: {seconds} s");
+            assert!(seconds < 15.0, "{seconds} s{}", viewer.transcript());
+        }
+    }
 }
 
 #[test]
@@ -130,11 +107,11 @@ fn waiting_changes_no_run_and_delays_the_first_commits_by_at_most_three_seconds(
 fn a_new_leader_is_told_in_the_frame_that_shows_it() {
     let mut viewer = Viewer::new();
     viewer.watch(has_committed(3));
-    let first = viewer.captions.len();
+    let first = viewer.shown.len();
     viewer.simulation.apply_own(&[Command::Crash { peer: 3 }]).unwrap();
     let seconds = viewer.watch(|world| world.leader().is_some());
     let leader = viewer.simulation.world().leader().unwrap();
-    assert_eq!(viewer.captions.last().unwrap().0.headline, format!("Peer {leader} leads term 2."));
+    assert_eq!(viewer.shown.last().unwrap().words.headline, format!("Peer {leader} leads term 2."));
     assert!(seconds < 10.0, "{seconds} s");
     viewer.assert_readable(first);
 }
@@ -156,5 +133,5 @@ fn the_inside_of_a_peer_waits_too() {
     viewer.inside = Some(3);
     let [first, second] = ["1", "2"].map(|value| viewer.write(value));
     viewer.assert_readable(1);
-    assert!(second < first, "the second write is only named: {first} s and {second} s");
+    assert!(second < first, "the second write waits only for headlines: {first} s and {second} s");
 }

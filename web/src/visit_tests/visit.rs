@@ -35,15 +35,21 @@ impl Visit {
         Self::with_table(seed, None)
     }
 
-    pub(super) fn with_table(seed: u64, table: Option<OpenTable>) -> Self {
-        let mut visit = Self {
-            table,
-            simulation: Simulation::new(&scenario(seed), false).unwrap(),
+    /// A visitor who has done nothing yet.
+    pub(super) fn to(simulation: Simulation, seed: u64) -> Self {
+        Self {
+            table: None,
+            simulation,
             captions: Vec::new(),
             ways: Vec::new(),
             random: seed,
             breaks_disks: seed.is_multiple_of(5),
-        };
+        }
+    }
+
+    pub(super) fn with_table(seed: u64, table: Option<OpenTable>) -> Self {
+        let simulation = Simulation::new(&scenario(seed), false).unwrap();
+        let mut visit = Self { table, ..Self::to(simulation, seed) };
         visit.look(false);
         visit.play(12);
         for _ in 0..GESTURES {
@@ -58,7 +64,7 @@ impl Visit {
         visit
     }
 
-    fn below(&mut self, bound: u64) -> u64 {
+    pub(super) fn below(&mut self, bound: u64) -> u64 {
         self.random =
             self.random.wrapping_mul(0x5851_F42D_4C95_7F2D).wrapping_add(0x9E37_79B9_7F4A_7C15);
         (self.random >> 33) % bound.max(1)
@@ -144,7 +150,7 @@ impl Visit {
         }
     }
 
-    fn gesture(&mut self) -> Vec<Command> {
+    pub(super) fn gesture(&mut self) -> Vec<Command> {
         if self.table.is_some() && self.below(2) == 0 {
             let batch = Op::Batch { ops: vec![self.own_write(), self.own_write()] };
             return [self.own_write(), batch].map(Command::request).into();

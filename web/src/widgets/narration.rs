@@ -46,8 +46,7 @@ impl NarrationView {
             return Self { what, why, subject, broken: true, ..Self::default() };
         }
         let (caption, line) = Narration::caption(world, simulation.scope());
-        let Words { headline: what, explanation: why, .. } =
-            simulation.abridged(words_of(&caption, world, lang));
+        let Words { headline: what, explanation: why, .. } = words_of(&caption, world, lang);
         if world.recording().is_some() {
             // Describe every event while paused, and only important ones while playing.
             let line = line.filter(|_| simulation.is_running());

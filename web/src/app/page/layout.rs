@@ -22,14 +22,8 @@ impl App {
             true => self.sheet == DrawerState::Full && inside.is_none(),
             false => self.diagram && !self.large && !self.has_diagram_on_stage(session),
         };
-        let lists_outcomes = self.narrow
-            && (self.sheet, self.sheet_tab) == (DrawerState::Closed, SheetTab::Context)
-            && session.read(|now| !now.outcomes().rows.is_empty());
-        (!is_covered && !session.shows_lesson() && !session.shows_what_if()).then_some(Audience {
-            lang: self.lang,
-            inside,
-            sees_explanation: !lists_outcomes,
-        })
+        (!is_covered && !session.shows_lesson() && !session.shows_what_if())
+            .then_some(Audience { lang: self.lang, inside })
     }
 
     /// Returns true if the logs move below the ring, because another view needs their place.

@@ -190,14 +190,21 @@ fn details(preset: Preset, lang: Lang) -> String {
     }
 }
 
-/// The number of peers, and the seed.
+/// The numbers of peers and of spare machines, and the seed.
 fn basics(editor: &Editor) -> Html {
     let Editor { draft, lang } = editor;
     let counts: Vec<String> = (1..=STORES_MAX).map(|count| count.to_string()).collect();
     let chosen = counts.iter().position(|count| count.as_str() == draft.form.text(Number::Peers));
     let choose = |draft: &mut Draft, at: usize| {
         draft.form.write(Number::Peers, (at + 1).to_string());
+        let spares = draft.form.value(Number::Spares).unwrap_or(0);
+        draft.form.write(Number::Spares, spares.min(STORES_MAX - 1 - at as u64).to_string());
     };
+    let room = STORES_MAX - draft.form.value(Number::Peers).unwrap_or(1);
+    let spares: Vec<String> = (0..=room).map(|count| count.to_string()).collect();
+    let chosen_spares = spares.iter().position(|it| it.as_str() == draft.form.text(Number::Spares));
+    let choose_spares =
+        |draft: &mut Draft, at: usize| draft.form.write(Number::Spares, at.to_string());
     let seed = editor.edit(|draft, event: InputEvent| draft.form.seed = typed(&event));
     let another = editor.edit(|draft, _: MouseEvent| draft.form.seed = random_seed().to_string());
     let is_wrong = draft.form.seed().is_none();
@@ -206,6 +213,10 @@ fn basics(editor: &Editor) -> Html {
             <div>
                 <h3>{ lang.number_of_peers() }</h3>
                 { select(lang.number_of_peers(), &counts, chosen, editor, choose) }
+            </div>
+            <div title={lang.spare_machines_hint()}>
+                <h3>{ lang.spare_machines() }</h3>
+                { select(lang.spare_machines(), &spares, chosen_spares, editor, choose_spares) }
             </div>
             <div>
                 <h3 id="seed-label">{ lang.seed() }</h3>

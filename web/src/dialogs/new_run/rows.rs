@@ -69,7 +69,6 @@ const CLIENTS: &[Row] = &[
 ];
 
 const LOGS: &[Row] = &[
-    row("spares", Control::Number(Number::Spares)),
     row("append_bytes_max", Control::EntryLimit(|settings| &mut settings.append_bytes_max)),
     row("log_gc_entries", Control::Number(Number::LogGcEntries)),
     row("bug", Control::Bug),
@@ -250,7 +249,7 @@ mod tests {
         for name in fields.keys() {
             assert!(names.contains(&name.as_str()), "{name}");
         }
-        assert_eq!(names.len(), fields.len() + ["spares", "bug"].len());
+        assert_eq!(names.len(), fields.len() + ["bug"].len());
         for lang in Lang::ALL {
             assert!(names.iter().all(|name| lang.setting(name).is_some()));
         }

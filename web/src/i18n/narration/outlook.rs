@@ -44,6 +44,7 @@ impl Lang {
                 say!(self, "It is now in touch with only {reached} of {voters} voters, itself included: {majority}.", "{voters} 个投票者中，与它互通的有 {reached} 个（含自己），{majority}。")
             }
             Outlook::NoMajority => say!(self, "No peer is in touch with a majority of the voters, which a new election needs.", "没有节点与多数投票者互通，而新的选举需要多数。"),
+            Outlook::OnlyMinorities => say!(self, "No peer reaches a majority.", "没有节点能连通多数。"),
             Outlook::ShortTimeout { peer, timeout_us, round_trip_us } => {
                 let (timeout, trip) = (Ms(*timeout_us), Ms(*round_trip_us));
                 say!(self, "Peer {peer}'s election timeout, {timeout}, is shorter than a round trip to a majority: {trip} or more.", "节点 {peer} 的选举超时（{timeout}）短于到多数节点的往返时间（至少 {trip}）。")

@@ -78,6 +78,20 @@ impl Caption {
         Self::new(Outlook::of_leadership(world)).because(Outlook::of_cluster(world))
     }
 
+    /// Says that no majority is left, if that is so and no other sentence says it.
+    pub(super) fn with_obstacle(mut self, world: &World) -> Self {
+        let is_said = self.why.first().is_some_and(|why| match why {
+            Claim::Outlook(Outlook::LeaderReaches { count, .. }) => !count.is_majority,
+            Claim::Outlook(Outlook::NoMajority | Outlook::CandidateReaches { .. }) => true,
+            _ => false,
+        });
+        if !is_said && world.recording().is_none() && Outlook::has_only_minorities(world) {
+            self.why.retain(|why| *why != Outlook::NoMajority.into());
+            self.why.insert(self.why.len().min(1), Outlook::OnlyMinorities.into());
+        }
+        self
+    }
+
     /// Adds what the present state means for this event.
     pub fn with_outlook(&self, world: &World) -> Self {
         let outlook = match &self.what {
@@ -91,6 +105,12 @@ impl Caption {
                 if Outlook::has_rivals(world) =>
             {
                 return self.clone().because(Outlook::of_latest_leader(world));
+            }
+            // The picture shows which heartbeats a partition stops.
+            Claim::Fault(Fault::Network(Network::Parts(_))) => {
+                let mut cluster = Outlook::of_cluster(world);
+                cluster.retain(|it| !matches!(it, Outlook::Unheard { .. }));
+                return self.clone().because(cluster);
             }
             Claim::Fault(Fault::Begins { .. })
                 if Outlook::of_cluster(world) == [Outlook::AwaitsTimeout] =>

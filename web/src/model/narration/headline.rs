@@ -1,9 +1,8 @@
 //! Chooses the caption of a moment.
 //!
 //! The choice depends only on the world and the speed, so the words cannot fall behind the picture.
-//! The newest event is the headline for as long as it is true and recent. While a request of the
-//! user is open, it gives way only to faults, elections and changes of members. To give a reader
-//! time, [`reader`](crate::model::reader) slows the run down.
+//! The newest event that `news.rs` lets through is the headline for as long as it is true and
+//! recent. To give a reader time, [`reader`](crate::model::reader) slows the run down.
 
 use raft_core::EntryId;
 use raft_sim::{Request, World};
@@ -13,7 +12,7 @@ use crate::model::playback::PlaybackClock;
 use crate::model::request_keys::proposals_of;
 
 /// After this much virtual time without news, the caption describes the state of the cluster.
-const NEWS_US: u64 = 1_500_000;
+pub(super) const NEWS_US: u64 = 1_500_000;
 /// At higher fixed speeds, events follow each other too quickly to be read.
 const EVENTS_SPEED_MAX: f64 = 1.0 / 16.0;
 /// At those speeds, the result of the user's own action stays for this much real time.
@@ -57,8 +56,11 @@ impl Narration {
             Self::lines(world).filter(|line| line.caption.what.is_about(request)).find(is_current)
         };
         match step.or_else(|| news(world, scope)).or_else(of_open_request) {
-            Some(line) => (line.caption.with_outlook(world), Some(line)),
-            None => (Caption::of_state(world), None),
+            Some(line) if line.importance == Importance::Detail => {
+                (line.caption.with_outlook(world), Some(line))
+            }
+            Some(line) => (line.caption.with_outlook(world).with_obstacle(world), Some(line)),
+            None => (Caption::of_state(world).with_obstacle(world), None),
         }
     }
 }
@@ -71,33 +73,22 @@ fn news(world: &World, scope: Scope) -> Option<&NarrationLine> {
         Scope::State { own_us } => (true, own_us),
         Scope::Steps | Scope::Events => (false, NEWS_US),
     };
-    let is_win =
-        |line: &NarrationLine| matches!(line.caption.what, Claim::Election(Election::Wins { .. }));
-    let lines = || {
-        let recent = Narration::lines(world).take_while(|it| world.now_us() - it.at_us < recent_us);
-        recent.filter(|line| line.is_headline && (!only_own || line.is_own || is_win(line)))
+    let recent = || Narration::lines(world).take_while(|it| world.now_us() - it.at_us < recent_us);
+    // A new leader is the effect of the user's action, unless that effect was their peer's defeat.
+    let has_lost = recent()
+        .find(|line| line.is_own)
+        .is_some_and(|line| matches!(line.caption.what, Claim::Election(Election::Loses { .. })));
+    let is_effect = |line: &NarrationLine| {
+        !has_lost && matches!(line.caption.what, Claim::Election(Election::Wins { .. }))
     };
+    let lines =
+        || recent().filter(|it| it.is_headline && (!only_own || it.is_own || is_effect(it)));
     let at_us = lines().next()?.at_us;
     lines()
         .take_while(|line| line.at_us == at_us)
         .filter(|line| line.caption.what.is_current(world))
         .max_by_key(|it| (it.is_gesture.then_some(it.event), it.is_own, it.importance, it.number))
         .filter(|line| !only_own || line.is_own)
-}
-
-impl NarrationLine {
-    /// Decides whether a new line becomes the headline. `own` is the user's last request.
-    pub(super) fn classify(&mut self, own: Option<&Request>) {
-        let what = &self.caption.what;
-        self.is_own = self.is_gesture
-            || self.importance == Importance::Fault
-            || own.is_some_and(|request| what.is_about(request));
-        let is_of_leadership = matches!(what, Claim::Election(_) | Claim::Membership(_));
-        // The picture says enough about a request that the automatic client sends.
-        let is_news = self.importance != Importance::Request
-            && (is_of_leadership || own.is_none_or(|request| request.outcome.is_some()));
-        self.is_headline = self.is_own || is_news;
-    }
 }
 
 impl Claim {

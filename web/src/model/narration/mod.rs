@@ -16,6 +16,7 @@
 //! | `outcomes.rs`, `own_write.rs` | the list of what the last gesture has led to |
 //! | `quorums.rs` | the replies that decided a commit or a read |
 //! | `outlook.rs`, `reach.rs` | the present state |
+//! | `news.rs` | decides which lines become headlines |
 //! | `headline.rs` | chooses the caption of a moment |
 
 mod caption;
@@ -28,6 +29,7 @@ mod headline;
 mod importance;
 mod members;
 mod messages;
+mod news;
 mod outcomes;
 mod outlook;
 mod own_write;
@@ -75,7 +77,7 @@ pub struct NarrationLine {
     pub importance: Importance,
     /// True if the line answers a gesture of the user.
     pub is_gesture: bool,
-    /// True if the line tells of a gesture, a fault or a request of the user.
+    /// True if the line tells of an action of the user, or of its effect.
     pub is_own: bool,
     /// False if only the story and the steps have the line.
     pub is_headline: bool,
@@ -259,7 +261,8 @@ impl Narration {
     fn absorbed_by(&self, line: &mut NarrationLine) -> Option<usize> {
         let recent = || self.lines.iter().take(MERGED);
         if let Some(at) = recent().position(|old| line.caption.what.updates(&old.caption.what)) {
-            return Some(at);
+            // The headline stands while further peers refuse.
+            return (line.is_headline || !self.lines[at].is_headline).then_some(at);
         }
         let at = recent().position(|old| old.importance == Importance::Fault)?;
         let old = &self.lines[at];
@@ -313,8 +316,11 @@ impl Observer for Narration {
         let mut report =
             Report { world, event, happenings: &happenings, own_request, lines: Vec::new() };
         self.report(&mut report);
-        report.lines.iter_mut().for_each(|line| line.classify(own_request));
-        let lines: Vec<_> = report.lines.into_iter().map(|line| self.add(line)).collect();
+        let add = |mut line| {
+            self.classify(&mut line, own_request, world);
+            self.add(line)
+        };
+        let lines: Vec<_> = report.lines.into_iter().map(add).collect();
         let current = lines.into_iter().filter(|line| line.caption.what.is_current(world));
         let Some(main) = current.max_by_key(|line| line.importance) else { return };
         // What a gesture sets off in the same microsecond belongs to its step.

@@ -51,6 +51,8 @@ pub enum Outlook {
     },
     /// No peer reaches a majority.
     NoMajority,
+    /// The same in fewer words, beside another explanation. It includes a peer that still leads.
+    OnlyMinorities,
     /// The timeout of `peer` runs out before a majority can reply.
     ShortTimeout {
         peer: u64,
@@ -92,6 +94,14 @@ impl Outlook {
 
     pub(super) fn has_rivals(world: &World) -> bool {
         leaders(world).len() > 1
+    }
+
+    pub(super) fn has_only_minorities(world: &World) -> bool {
+        let commits = |&(id, _): &(u64, u64)| {
+            is_awake(world, id)
+                && Count::reached_by_leader(world, id).is_some_and(|it| it.is_majority)
+        };
+        !leaders(world).iter().any(commits) && !world.nodes().any(|(id, _)| can_win(world, id))
     }
 
     /// What the cluster can do now.
@@ -177,11 +187,8 @@ impl Outlook {
 
     /// Why nobody leads.
     fn of_vacancy(world: &World) -> Self {
-        let can_win = |id: &u64| {
-            let count = Count::reached_by_candidate(world, *id);
-            is_awake(world, *id) && count.is_some_and(|it| it.is_majority && it.peers.contains(id))
-        };
-        let mut peers: Vec<u64> = world.nodes().map(|(id, _)| id).filter(can_win).collect();
+        let ids = world.nodes().map(|(id, _)| id);
+        let mut peers: Vec<u64> = ids.filter(|id| can_win(world, *id)).collect();
         let Some(&first) = peers.first() else { return Self::NoMajority };
         if let Some(obstacle) = Self::of_candidate(world, first) {
             return obstacle;
@@ -222,6 +229,11 @@ impl Outlook {
 /// Returns false if election timeouts are so long that only the user starts elections.
 pub fn has_timeouts(world: &World) -> bool {
     world.scenario().settings.election_tick < NEVER_TICKS
+}
+
+fn can_win(world: &World, peer: u64) -> bool {
+    let count = Count::reached_by_candidate(world, peer);
+    is_awake(world, peer) && count.is_some_and(|it| it.is_majority && it.peers.contains(&peer))
 }
 
 fn waits_for_slow_disk(node: &Node) -> bool {

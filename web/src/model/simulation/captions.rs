@@ -2,8 +2,7 @@
 
 use super::Simulation;
 use crate::model::narration::Scope;
-use crate::model::reader::{Describe, Words};
-use crate::model::slow_motion;
+use crate::model::reader::Describe;
 
 impl Simulation {
     pub fn scope(&self) -> Scope {
@@ -15,15 +14,6 @@ impl Simulation {
         self.reader.captions()
     }
 
-    /// Leaves out an explanation that the user has read before. A pause brings it back.
-    pub fn abridged(&self, mut words: Words) -> Words {
-        let is_paced = self.playback.is_running() && self.playback.is_slow_motion();
-        if is_paced && !words.is_repeated && self.reader.knows(&words) {
-            words.explanation.clear();
-        }
-        words
-    }
-
     /// Starts a frame for the reader. Returns by how many microseconds the world may advance.
     pub(super) fn allowance_us(&mut self, describe: Describe<'_>, frame_ms: f64) -> u64 {
         let world = self.timeline.world();
@@ -32,7 +22,7 @@ impl Simulation {
         if !self.is_running() || self.last_line.is_some() || self.running_paste().is_some() {
             return u64::MAX;
         }
-        self.reader.allowance_us(world, describe, passed_ms, slow_motion::top_speed(world))
+        self.reader.allowance_us(world, describe, passed_ms)
     }
 
     /// Like `run_until`, but stops at a new caption, so that no frame skips one.

@@ -30,7 +30,7 @@ pub(super) fn caption(panel: &PanelProps) -> Html {
             _ => inside_words(shown, now.world(), peer, lang),
         };
         let is_crash = ready_loop(shown, peer).is_some_and(|it| it.last.is_interrupted);
-        (now.abridged(words), is_crash, now.is_running())
+        (words, is_crash, now.is_running())
     });
     let why = Dialog::WhyInside(InsideQuestion { peer, phase: None, name: None });
     html! {

@@ -227,7 +227,7 @@ fn row_of(lane: &LogRow, props: &GridProps) -> Html {
     html! {
         <div key={peer} class={if up { "row" } else { "row off" }} role="row">
             <RowHeader
-                {peer} {number} {up} {marked} selected={props.selected == Some(Selection::Peer(peer))}
+                {peer} {number} {up} is_spare={lane.is_spare} {marked} selected={props.selected == Some(Selection::Peer(peer))}
                 leads={lane.leader.then(|| lane.term.unwrap_or_default())}
                 is_recorded={props.view.is_recorded} lang={props.lang} on={props.on.clone()}
             />
@@ -240,6 +240,7 @@ struct RowHeaderProps {
     peer: u64,
     number: PeerName,
     up: bool,
+    is_spare: bool,
     marked: bool,
     selected: bool,
     /// The peer's term if it is a leader, otherwise `None`.
@@ -268,7 +269,11 @@ fn RowHeader(props: &RowHeaderProps) -> Html {
                 if let Some(term) = leads {
                     <span class={term_class(term)} title={lang.leader()}>{ crown() }</span>
                 }
-                if !up { <small title={down_hint}>{ lang.down() }</small> }
+                if props.is_spare {
+                    <small title={lang.inside_no_peer()}>{ lang.spare() }</small>
+                } else if !up {
+                    <small title={down_hint}>{ lang.down() }</small>
+                }
             </button>
         </div>
     }

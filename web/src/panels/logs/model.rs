@@ -42,6 +42,8 @@ pub(crate) struct LogRow {
     pub(crate) marked: bool,
     /// False if the peer is down. Then the row shows the log on the peer's disk.
     pub(crate) up: bool,
+    /// The machine runs, but has no peer.
+    pub(crate) is_spare: bool,
     pub(crate) leader: bool,
     /// The peer's term. It cannot be read from the entries, because in a recording a leader may
     /// have no entry of its own term.
@@ -112,6 +114,7 @@ impl LogView {
             number: peer_name(world, id),
             marked: culprits.contains(&id),
             up: world.recorded_peer(id).map_or(node.peer().is_some(), |peer| !peer.is_down),
+            is_spare: world.recording().is_none() && node.is_up() && node.peer().is_none(),
             term: world.term(id),
             leader: world.role(id) == Some(StateRole::Leader),
             cells: match world.recorded_peer(id) {

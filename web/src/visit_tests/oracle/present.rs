@@ -98,6 +98,8 @@ impl Oracle {
             }
             Outlook::Candidates(peers) => peers.iter().all(|it| matches!(now[it].role, Some(StateRole::Candidate | StateRole::PreCandidate))),
             Outlook::NoMajority | Outlook::AwaitsTimeout | Outlook::TimersRun => is_vacant,
+            // `try_out` checks this on a copy of the run.
+            Outlook::OnlyMinorities => true,
             Outlook::Write { ask, fate, logs, is_guaranteed } => self.is_fate_now(ask, *fate, logs, *is_guaranteed),
             Outlook::AwaitsUser => is_vacant && world.scenario().settings.election_tick > 1_000,
             Outlook::ClocksFrozen => now.keys().all(|id| !world.machine_state(*id).unwrap().may_campaign || node(id).is_frozen()),
@@ -133,6 +135,12 @@ impl Oracle {
                     matches!(it, HappeningKind::Committed { last, .. } if last.term == state.term && last.index > state.last.1)
                 };
                 Some(!seen.iter().any(commits) || excuses(&later) || self.ledger.has_lost_data)
+            }
+            Outlook::OnlyMinorities => {
+                let count = Count { peers: Vec::new(), voters: 0, is_majority: false, is_joint: false };
+                let leaders = self.now.iter().filter(|(_, it)| it.leads());
+                let lonely = leaders.map(|(&leader, _)| Outlook::LeaderReaches { leader, count: count.clone() });
+                Some(lonely.chain([Outlook::NoMajority]).all(|it| self.try_out(&it) == Some(true)))
             }
             Outlook::NoMajority => {
                 let (later, seen) = self.play_on(None);

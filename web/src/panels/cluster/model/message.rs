@@ -88,7 +88,7 @@ pub(super) fn flight_view(
         .map(|it| entry_text_within(it, LABEL))
         .unwrap_or_default();
     if has_text && entries > 1 {
-        text += &format!("+{}", entries - 1);
+        text.insert_str(0, "…, ");
     }
     let (kind, answer, term, count) = if let Some(piece) = &parcel.snapshot_chunk {
         text = format!("1–{}", piece.index);

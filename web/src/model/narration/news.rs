@@ -1,0 +1,105 @@
+//! Decides which lines of the narration become headlines.
+//!
+//! Slow motion waits for each headline, so few events get one: the user's actions with their effects,
+//! who asks for votes and who wins, and what becomes of the log. *History* and the steps have all lines.
+
+use raft_sim::{Request, World};
+
+use super::headline::NEWS_US;
+use super::{Claim, Client, Election, Importance, Log, Narration, NarrationLine};
+use crate::model::suggestions::OWN_KEY;
+
+impl Narration {
+    /// Sets `is_own` and `is_headline` of a new line. `own` is the user's last request.
+    pub(super) fn classify(&self, line: &mut NarrationLine, own: Option<&Request>, world: &World) {
+        if line.importance == Importance::Detail {
+            line.is_headline = false;
+            return;
+        }
+        let is_action = line.is_gesture || line.importance == Importance::Fault;
+        line.is_own = is_action || self.is_own_effect(&line.caption.what, own);
+        line.is_headline = is_action || self.is_news(line, own, world);
+    }
+
+    fn is_own_effect(&self, what: &Claim, own: Option<&Request>) -> bool {
+        use Election::{Campaigns, Loses, Refuse};
+        match what {
+            _ if own.is_some_and(|request| what.is_about(request)) => true,
+            // Nobody else changes the members.
+            Claim::Membership(_) => true,
+            Claim::Election(Refuse { candidate, .. } | Loses { peer: candidate, .. }) => {
+                let mut campaigns = self.lines.iter().filter(|line| {
+                    matches!(line.caption.what, Claim::Election(Campaigns { peer, .. }) if peer == *candidate)
+                });
+                campaigns.next().is_some_and(|line| line.is_gesture)
+            }
+            // "Let another client write" uses the user's key, and no workload does.
+            Claim::Log(Log::Safe { entry, .. } | Log::Commits { entry, .. }) => {
+                !is_open(own) && entry.written.as_ref().is_some_and(|(key, _)| key == OWN_KEY)
+            }
+            _ => false,
+        }
+    }
+
+    fn is_news(&self, line: &NarrationLine, own: Option<&Request>, world: &World) -> bool {
+        let headlines_within = |span_us: u64| {
+            let recent = self.lines.iter().take_while(move |old| line.at_us - old.at_us < span_us);
+            recent.filter(|old| old.is_headline)
+        };
+        let what = &line.caption.what;
+        let is_first = || {
+            // Each gesture gets its effects told, even if an earlier one had the same.
+            let mut told =
+                headlines_within(NEWS_US).map(|it| (repeats(what, &it.caption.what), it));
+            told.find(|(is_same, old)| *is_same || old.is_gesture)
+                .is_none_or(|(is_same, _)| !is_same)
+        };
+        match what {
+            Claim::Election(Election::Campaigns { .. }) => is_first(),
+            Claim::Election(Election::Refuse { .. }) => {
+                line.importance == Importance::Major && is_first()
+            }
+            Claim::Election(Election::Loses { .. }) => line.is_own,
+            Claim::Election(_) | Claim::Membership(_) | Claim::Recorded(..) => true,
+            // The change of members is the news, and not its entry or its reply.
+            Claim::Client(Client::Answered(_))
+            | Claim::Log(Log::Safe { .. } | Log::Commits { .. })
+                if own.is_some_and(|it| it.op.is_admin() && what.is_about(it)) =>
+            {
+                false
+            }
+            _ if line.is_own => is_first(),
+            // The picture shows what the automatic client does, and the state says why it waits.
+            Claim::Client(_) | Claim::Log(Log::Waits { .. }) => false,
+            // The picture would have to stand still between headlines that are less than a
+            // message's trip apart.
+            _ => {
+                let trip_us = world.scenario().settings.latency.min_us;
+                let last = headlines_within(trip_us).find(|old| old.at_us < line.at_us);
+                !is_open(own) && is_first() && last.is_none_or(|it| it.importance < line.importance)
+            }
+        }
+    }
+}
+
+fn is_open(request: Option<&Request>) -> bool {
+    request.is_some_and(|request| request.outcome.is_none())
+}
+
+/// Returns true if `new` only tells of a further peer what `old` has told of the first.
+fn repeats(new: &Claim, old: &Claim) -> bool {
+    use Election::{Campaigns, Refuse};
+    match (new, old) {
+        (
+            Claim::Election(Campaigns { term, is_pre_vote, .. }),
+            Claim::Election(Campaigns { term: told, is_pre_vote: was_pre_vote, .. }),
+        ) => (term, is_pre_vote) == (told, was_pre_vote),
+        (Claim::Election(Refuse { term, .. }), Claim::Election(Refuse { term: told, .. })) => {
+            term == told
+        }
+        (Claim::Log(Log::Drops { entry, .. }), Claim::Log(Log::Drops { entry: told, .. })) => {
+            entry == told
+        }
+        _ => false,
+    }
+}
