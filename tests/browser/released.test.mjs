@@ -10,6 +10,7 @@ import { restore } from "./lib/indexed-db.mjs";
 import { more, panel, toolbar } from "./lib/page.mjs";
 import { serve } from "./lib/server.mjs";
 import { answers, lost } from "./lib/signatures.mjs";
+import { answered, termsOf } from "./lib/what-if.mjs";
 
 const SAMPLES = new URL("../samples/", import.meta.url);
 // The next version gets the samples of its page when it is released.
@@ -38,6 +39,21 @@ for (const { name: version } of VERSIONS) {
     assert.deepEqual(changed.filter(Boolean), []);
     assert.deepEqual(browser.errors, []);
   });
+
+  if (existsSync(new URL(`${version}/what-if.json`, SAMPLES))) {
+    test(`links to What if of ${version} show their logs in an embed, after one question at most`, async (t) => {
+      const [browser, url] = [await launch(t), await serve(t)];
+      for (const { fragment, logs } of json("what-if.json")) {
+        const page = await open(browser, url, `?embed=1${fragment}`);
+        await answered(page);
+        if (version < "0.6.0" && (await page.locator("#logs-text").isVisible())) await press(page, /^(Skip it|They are terms)$/);
+        await page.locator(".question-cards section").first().waitFor();
+        assert.deepEqual(await termsOf(page), logs);
+        await page.close();
+      }
+      assert.deepEqual(browser.errors, []);
+    });
+  }
 
   // A version has samples only of the formats that are new in it.
   if (version !== "0.1.0" && !existsSync(new URL(`${version}/clusters.json`, SAMPLES))) continue;

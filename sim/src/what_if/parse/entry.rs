@@ -114,6 +114,7 @@ fn fields(content: &str) -> Vec<(Field, u64)> {
 /// The entries differ in their form, or several fields may be the term. It names a log by its position.
 pub(super) fn term_and_index(
     logs: &[&[Entry]],
+    boxes_hold_terms: bool,
 ) -> Result<(Field, Option<Field>), (usize, Problem)> {
     let entries = || logs.iter().flat_map(|log| log.iter());
     let Some(first) = entries().next() else { return Ok((Field::Bare(0), None)) };
@@ -144,7 +145,8 @@ pub(super) fn term_and_index(
     };
     // In `[1][2][3]` and `4[t2]`, the number may be the index.
     let is_boxed = |log: &&[Entry]| log.len() > 2 && group(&log[0].text).is_some();
-    let has_only_indexes = matches!(&bare[..], [only] if is_index(only))
+    let has_only_indexes = !boxes_hold_terms
+        && matches!(&bare[..], [only] if is_index(only))
         && logs.iter().filter_map(|log| log.first()).all(|it| it.first_number() == 1)
         && logs.iter().any(is_boxed);
     if let Some(at) = position(&|it| differs(it) || has_only_indexes || it.has_other_term()) {

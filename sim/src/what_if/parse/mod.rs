@@ -14,9 +14,11 @@
 //! | `labels.rs`, `rows.rs` | which lines are logs |
 //! | `columns.rs`, `layout.rs` | peers as columns, as numbers, and under headings |
 //! | `commands.rs` | what stands beside the terms |
+//! | `choice.rs` | the user's answers to a doubt |
 //! | `report.rs` | notes and errors as sentences |
 
 mod body;
+pub(crate) mod choice;
 mod columns;
 mod commands;
 mod entry;
@@ -28,6 +30,7 @@ pub(crate) mod report;
 mod rows;
 mod tokens;
 
+use self::choice::Choice;
 use self::entry::{Entry, term_and_index};
 use self::layout::Numbered;
 use self::line::{Delimiter, Hints, Line};
@@ -62,9 +65,27 @@ impl Parsed {
 /// # Errors
 /// The first line that has a mistake or two readings, or that goes beyond a limit.
 pub fn parse(text: &str) -> Result<Parsed, ParseError> {
+    parse_with(text, &[])
+}
+
+/// As [`parse`], with the user's answers to its doubts.
+pub(super) fn parse_with(text: &str, choices: &[Choice]) -> Result<Parsed, ParseError> {
     if text.len() > TEXT_BYTES_MAX {
         return Err(Problem::LongText.at(0));
     }
+    let of_variable = || read(&without_variable(text)?, choices).ok();
+    read(text, choices).or_else(|error| of_variable().ok_or(error))
+}
+
+/// Drops the name in `logs = [[1, 1, 2],`, and keeps the numbers of the lines.
+fn without_variable(text: &str) -> Option<String> {
+    let (name, lists) = text.split_once('=')?;
+    let is_name = name.trim().chars().all(|sign| sign.is_alphabetic() || sign == '_');
+    (is_name && lists.trim_start().starts_with("[["))
+        .then(|| name.matches('\n').chain([lists]).collect())
+}
+
+fn read(text: &str, choices: &[Choice]) -> Result<Parsed, ParseError> {
     let (mut texts, head) = content_lines(text);
     if texts.len() > LINES_MAX {
         return Err(Problem::LongText.at(0));
@@ -79,7 +100,7 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     let lines = read_lines(&texts)?;
     // Columns that have become lines share the number of their head, which is then no header.
     let head = head.filter(|head| texts.iter().filter(|(number, _)| number == head).count() == 1);
-    let kinds = rows::kinds(&lines, head)?;
+    let kinds = rows::kinds(&lines, head, choices)?;
     let of_kind = |kind: Kind| -> Vec<Line> {
         lines.iter().zip(&kinds).filter(|(_, own)| **own == kind).map(|it| it.0.clone()).collect()
     };
@@ -105,7 +126,7 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     commands::read_column(&mut peers, &others);
     commands::read_ends(&mut peers)?;
     commands::read_rows(&mut peers, &others);
-    let (logs, first_index) = terms(&peers, &headers, &mut readings)?;
+    let (logs, first_index) = terms(&peers, &headers, choices, &mut readings)?;
     commands::check_legend(&peers, &others, &logs)?;
     commands::compare(&peers, &logs)?;
 
@@ -221,6 +242,7 @@ fn split_digits(peers: &mut [Line]) -> Option<Reading> {
 fn terms(
     peers: &[Line],
     headers: &[Line],
+    choices: &[Choice],
     readings: &mut Vec<Reading>,
 ) -> Result<(Vec<Log>, FirstIndex), ParseError> {
     let mut logs = peers.iter().filter(|line| !line.numbers().is_empty());
@@ -229,7 +251,8 @@ fn terms(
     }
     let entries = aligned_entries(peers, headers)?;
     let entries: Vec<&[Entry]> = entries.iter().map(Vec::as_slice).collect();
-    let (field, index) = term_and_index(&entries).map_err(|(at, it)| it.at(peers[at].number))?;
+    let (field, index) = term_and_index(&entries, choices.contains(&Choice::Terms))
+        .map_err(|(at, it)| it.at(peers[at].number))?;
     let term = |entry: &Entry| entry.get(field).unwrap_or(0);
     let first_index = |log: &&[Entry]| log.first()?.get(index?);
     let first = entries.iter().find_map(first_index);

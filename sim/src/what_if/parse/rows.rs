@@ -4,6 +4,7 @@
 //! `is_log` and `is_prose`. A line that none of them accepts is refused.
 
 use self::Place::{Apart, Between, First, Last};
+use super::choice::Choice;
 use super::entry::Entry;
 use super::labels::Label::{Odd, Peer, Plain, Repeated, Several, Text, Title, Unnamed};
 use super::labels::{Label, labels};
@@ -48,7 +49,11 @@ struct Row<'a> {
 ///
 /// # Errors
 /// No line is a log, or one has two readings.
-pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, ParseError> {
+pub(super) fn kinds(
+    lines: &[Line],
+    head: Option<usize>,
+    choices: &[Choice],
+) -> Result<Vec<Kind>, ParseError> {
     let Some((labels, delimiter)) = labels(lines) else {
         let mistake = |line: &Line| {
             let doubt = line.has_terms().then_some(Problem::TwoReadings);
@@ -83,7 +88,12 @@ pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, Pa
     };
     // A title with a number looks like a log at first. It must not decide the place of other lines.
     let kept = Vec::from_iter(logs.iter().copied().filter(|at| kind(*at, &logs) != Ok(Kind::Text)));
-    (0..lines.len()).map(|at| kind(at, &kept)).collect()
+    let chosen = |error: ParseError| match error.line {
+        line if choices.contains(&Choice::Peer(line)) => Ok(Kind::Peer),
+        line if choices.contains(&Choice::Skip(line)) => Ok(Kind::Text),
+        _ => Err(error),
+    };
+    (0..lines.len()).map(|at| kind(at, &kept).or_else(chosen)).collect()
 }
 
 fn place(lines: &[Line], logs: &[usize], head: Option<usize>, at: usize) -> Place {

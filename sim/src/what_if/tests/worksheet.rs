@@ -3,8 +3,9 @@ use std::ops::Range;
 use super::seeds;
 use crate::scenario::rng::WorldRng;
 use crate::scenario::wording::TextStyle::{Chinese, English};
+use crate::what_if::parse::choice::Choice::{Peer, Skip, Terms};
 use crate::what_if::worksheet::Action::{
-    Ask, Click, Exercise, Follower, Hide, Key, Leader, Method, Press, Write,
+    Ask, Choose, Click, Exercise, Follower, Hide, Key, Leader, Method, Press, Write,
 };
 use crate::what_if::worksheet::view::View;
 use crate::what_if::worksheet::{Action, FIGURE_8, Worksheet};
@@ -29,6 +30,31 @@ fn keys_edit_the_text() {
 fn a_text_with_a_mistake_stays_and_gets_no_answers() {
     let view = view_after(FIGURE_8, [Write("1 x 2".into()), Click(0, 4), Key("n".into())]);
     assert_eq!((&*view.text, view.rows.len(), view.cards.len()), ("1 x 2", 5, 0));
+}
+
+#[test]
+fn each_doubt_costs_one_click_and_the_text_is_then_plain() {
+    for (text, choices, plain) in [
+        ("S1: 1 1\nS2: 1\nother: 1 2", &[Skip(3)][..], "S1: 1 1\nS2: 1\n"),
+        ("S1: 1 1\nS2: 1\nother: 1 2", &[Peer(3)], "S1: 1 1\nS2: 1\nS3: 1 2\n"),
+        ("A: [1][2][3]\nB: [1][2]", &[Terms], "A: 1 2 3\nB: 1 2\n"),
+        ("S1: [1][2][3]\nS2: [1]\nother: [1][2]", &[Skip(3), Terms], "S1: 1 2 3\nS2: 1\n"),
+    ] {
+        let after = |count| view_after(text, choices.iter().copied().take(count).map(Choose));
+        for (count, choice) in choices.iter().enumerate() {
+            assert_eq!(after(count).text, text);
+            assert!(after(count).choices.iter().any(|it| it.0 == Choose(*choice)), "{text}");
+        }
+        let view = after(choices.len());
+        assert_eq!((&*view.text, view.choices.len(), view.cards.len()), (plain, 0, 4));
+    }
+}
+
+#[test]
+fn a_mistake_offers_no_choice_and_a_readable_text_takes_none() {
+    assert_eq!(view_after("S1: 1:a=1\nS2: 1:a=2", []).choices, []);
+    let text = "S1: 1 1 # leads\nS2: 1";
+    assert_eq!(view_after(text, [Choose(Skip(2))]), view_after(text, []));
 }
 
 #[test]

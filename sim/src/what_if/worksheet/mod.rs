@@ -16,8 +16,9 @@ use super::claims::Claim;
 use super::conflict::Cell;
 use super::exercise::exercise;
 use super::logs::{ENTRIES_MAX, FirstIndex, Logs};
+use super::parse::choice::Choice;
 use super::parse::report::TEXT_BYTES_MAX;
-use super::parse::{parse, text_of};
+use super::parse::{parse, parse_with, text_of};
 use super::repair::Method;
 use crate::scenario::wording::{TextStyle, say};
 use crate::sharing::link::SharedRun;
@@ -49,6 +50,8 @@ const REPAIR: usize = 3;
 pub enum Action {
     /// Replace the text.
     Write(String),
+    /// Answer the reader's doubt about the text.
+    Choose(Choice),
     /// Take the text of a cluster's logs from this index on. It is empty if they do not fit.
     TakeCluster(String, u64),
     /// Draw an exercise from this seed.
@@ -79,6 +82,8 @@ pub enum Action {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Worksheet {
     text: String,
+    /// The answers to doubts about the text, while further ones remain.
+    choices: Vec<Choice>,
     /// The last text without a mistake. The table shows it meanwhile.
     valid_text: String,
     /// The texts that Undo goes back to.
@@ -121,6 +126,7 @@ impl Worksheet {
         self.remark.clear();
         match action {
             Action::Write(text) => self.write(text),
+            Action::Choose(choice) => self.choose(choice),
             Action::TakeCluster(text, _) if text.is_empty() => {
                 self.remark = say!(
                     style,
@@ -172,7 +178,18 @@ impl Worksheet {
         self.show_text(text);
     }
 
+    /// Once no doubt is left, the text is written plainly, so that its link needs no answers.
+    fn choose(&mut self, choice: Choice) {
+        if Choice::offered(&self.text, &self.choices).contains(&choice) {
+            self.choices.push(choice);
+            if let Ok(parsed) = parse_with(&self.text, &self.choices) {
+                self.write(text_of(parsed.logs));
+            }
+        }
+    }
+
     fn show_text(&mut self, text: String) {
+        self.choices.clear();
         (self.text, self.selected) = (text, None);
         self.repair = RepairChoice { method: self.repair.method, ..RepairChoice::default() };
         self.guesses = self.guesses.take().map(|_| Guesses::default());

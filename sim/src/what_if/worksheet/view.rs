@@ -3,12 +3,13 @@
 use serde::{Deserialize, Serialize};
 
 use super::repair::RepairView;
-use super::{ELECTION, OCCURRENCE, SAFETY, Worksheet};
+use super::{Action, ELECTION, OCCURRENCE, SAFETY, Worksheet};
 use crate::scenario::wording::{TextStyle, say};
 use crate::what_if::answers::Answers;
 use crate::what_if::conflict::{Cell, Conflict};
 use crate::what_if::history::History;
-use crate::what_if::parse::{Parsed, parse};
+use crate::what_if::parse::choice::Choice;
+use crate::what_if::parse::{Parsed, parse, parse_with};
 use crate::what_if::repair::{Method, Pair};
 use crate::what_if::wording::{AnswerText, assumptions, plural};
 
@@ -19,6 +20,8 @@ pub struct View {
     pub text: String,
     /// The mistake in the text. The rows are then those of an earlier text, and there are no cards.
     pub error: String,
+    /// The buttons that resolve the mistake if it is a doubt: what each does, and its label.
+    pub choices: Vec<(Action, String)>,
     /// How the text was read, and what the answers assume.
     pub notes: Vec<String>,
     /// True if the cards ask for guesses.
@@ -112,13 +115,17 @@ impl Worksheet {
                 });
             }
         }
-        match parse(&self.text) {
+        match parse_with(&self.text, &self.choices) {
             Ok(parsed) => {
                 view.notes.extend(parsed.notes(style));
                 view.notes.push(assumptions(style).into());
                 self.add_answers(&mut view, &Answers::of(parsed.logs), style);
             }
-            Err(error) => view.error = error.text(style),
+            Err(error) => {
+                let offered = Choice::offered(&self.text, &self.choices).into_iter();
+                view.choices = offered.map(|it| (Action::Choose(it), it.label(style))).collect();
+                view.error = error.text(style);
+            }
         }
         view
     }

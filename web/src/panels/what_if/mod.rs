@@ -120,6 +120,11 @@ fn text_box(panel: &PanelProps, view: &View, act: &Callback<Action>) -> Html {
                 value={panel.session.what_if_text()} aria-invalid={(!view.error.is_empty()).then_some("true")}
             />
             <p role="alert">{ &view.error }</p>
+            if !view.choices.is_empty() {
+                <div class="text-choices" role="group">
+                    { for view.choices.iter().map(|(choice, label)| button("soft", label, sends(act, choice.clone()))) }
+                </div>
+            }
             <div class="buttons">
                 { figure(7, FIGURE_7) }
                 { figure(8, FIGURE_8) }
