@@ -206,7 +206,9 @@
     var forgotten = ask("sw.js").then(function (answer) {
       if (!answer || !answer.ok) return;
       return navigator.serviceWorker.getRegistration().then(function (registration) {
-        return registration && registration.unregister();
+        // Without a worker of our own, this is that of a site above our path.
+        var isOurs = registration && registration.scope === new URL(".", answer.url).href;
+        return isOurs && registration.unregister();
       });
     });
     Promise.all(files.concat(forgotten.catch(ignore))).then(reload);

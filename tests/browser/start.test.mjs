@@ -12,6 +12,8 @@ import { assertSound, open, PATIENCE_MS } from "./lib/cluster.mjs";
 import { programOf } from "./lib/release.mjs";
 import { DIST, serve } from "./lib/server.mjs";
 
+const SITE_WORKER = { status: 200, type: "text/javascript", headers: { "service-worker-allowed": "/" }, body: "" };
+
 test("while the program comes, a bar with a name shows how much of it is here", async (t) => {
   const wasm = await programOf(DIST);
   const bytes = await readFile(join(DIST, wasm));
@@ -38,6 +40,19 @@ test("while the program comes, a bar with a name shows how much of it is here", 
   await page.waitForFunction(() => window.raft !== undefined, null, { timeout: PATIENCE_MS });
   assert.equal(await bar.count(), 0);
   await assertSound(page, browser);
+});
+
+test("a page that fails to load leaves the service worker of the site above it alone", async (t) => {
+  const change = (path, answer) => (path.endsWith(".wasm") ? { ...answer, status: 404 } : path === "site.js" ? SITE_WORKER : answer);
+  const url = await serve(t, { change });
+  const page = await (await launch(t, { serviceWorkers: "allow" })).context.newPage();
+  await page.goto(`${url}icon.svg`);
+  await page.evaluate(() => navigator.serviceWorker.register("site.js", { scope: "/" }).then(() => navigator.serviceWorker.ready).then(() => {}));
+  await page.goto(url, { waitUntil: "commit" });
+  // The error appears after the one automatic reload.
+  await page.getByRole("alert").waitFor();
+  const seen = await page.evaluate(async () => [performance.getEntriesByType("navigation")[0].type, (await navigator.serviceWorker.getRegistrations()).length]);
+  assert.deepEqual(seen, ["reload", 1]);
 });
 
 test("a script that an extension puts into the page may fail, and the page goes on", async (t) => {
