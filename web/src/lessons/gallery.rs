@@ -43,11 +43,12 @@ pub(crate) struct Lesson {
 /// Makes the table of lessons.
 macro_rules! lessons {
     ($($group:ident { $($id:literal)+ })+) => {
-        [$($(Lesson { id: $id, group: Group::$group, run: OnceLock::new() }),+),+]
+        static LESSONS: [Lesson; [$($($id),+),+].len()] =
+            [$($(Lesson { id: $id, group: Group::$group, run: OnceLock::new() }),+),+];
     };
 }
 
-static LESSONS: [Lesson; 28] = lessons! {
+lessons! {
     Story { "five-minutes" }
     Elections { "first-election" "split-vote" "leader-crash" "returning-peer" }
     Logs {
@@ -61,7 +62,7 @@ static LESSONS: [Lesson; 28] = lessons! {
         "timer-restart" "lost-vote" "late-vote" "shrinking-log" "heartbeat-check"
         "commit-rule-broken" "match-index"
     }
-};
+}
 
 /// The ids of lessons of version 0.1.0, each with the id of the lesson that replaces it.
 const MOVED: [(&str, &str); 6] = [

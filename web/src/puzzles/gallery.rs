@@ -47,14 +47,15 @@ pub(crate) struct PuzzleTexts {
 
 macro_rules! puzzles {
     ($($id:literal)+) => {
-        [$(Puzzle { id: $id, content: OnceLock::new() }),+]
+        static PUZZLES: [Puzzle; [$($id),+].len()] =
+            [$(Puzzle { id: $id, content: OnceLock::new() }),+];
     };
 }
 
-static PUZZLES: [Puzzle; 12] = puzzles! {
+puzzles! {
     "two-crowns" "small-circle" "newcomer" "yesterdays-news" "reunion" "lonely-copy"
     "vanished-write" "five-seats" "slow-post" "one-step-back" "patchwork" "three-elections"
-};
+}
 
 impl Puzzle {
     pub(crate) fn all() -> impl Iterator<Item = &'static Self> + Clone {

@@ -96,7 +96,10 @@ fn the_solution_breaks_nothing_with_a_wrong_cause_or_a_correct_raft() {
 
 #[test]
 fn every_puzzle_has_its_own_bug_four_causes_and_all_texts() {
-    assert_eq!(Puzzle::all().map(Puzzle::bug).collect::<BTreeSet<_>>().len(), 12);
+    assert_eq!(
+        Puzzle::all().map(Puzzle::bug).collect::<BTreeSet<_>>().len(),
+        Puzzle::all().count()
+    );
     for puzzle in Puzzle::all() {
         assert_eq!(puzzle.causes().iter().collect::<BTreeSet<_>>().len(), 4, "{}", puzzle.id);
         assert_eq!(solved(puzzle).guesses.len(), 1, "{}", puzzle.id);
