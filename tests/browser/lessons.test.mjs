@@ -104,7 +104,7 @@ test("a command of the reader opens the playground, and the way back undoes it",
   await isAtStep(page, 1);
   assert.equal((await state(page)).peers[2].up, true);
   await press(page, "No");
-  await press(page, "Why?");
+  await press(page, /^Why: .*refuses peer 1/);
   await page.getByRole("dialog").getByRole("heading", { name: /refuses peer 1/ }).waitFor();
   assert.deepEqual(browser.errors, []);
 });
@@ -140,4 +140,15 @@ test("the page runs without its lessons, says so, and starts the one that was as
   await panel(page).getByText("Loading the lessons").waitFor();
   await route.continue();
   await isAtStep(page, 1);
+});
+
+test("a lesson's picture shows what the client has read, on a phone too", async (t) => {
+  const [browser, url] = [await launch(t, PHONE), await serve(t)];
+  for (const [scene, step, value] of [["stale-read", 1, "1"], ["lost-answer", 2, "1"], ["lost-answer", 4, "2"]]) {
+    const page = await open(browser, url, `?scene=${scene}`);
+    await goToStep(page, step);
+    await page.locator(".guesses button").first().click();
+    await page.locator(".last-read:visible", { hasText: `x at peer 1: ${value}` }).waitFor();
+    await page.close();
+  }
 });

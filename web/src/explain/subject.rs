@@ -6,7 +6,7 @@ use raft_sim::timeline::Timeline;
 use raft_sim::{Happening, HappeningKind};
 
 use crate::model::inside::names::Name;
-use crate::model::narration::{Claim, Client, Election, Importance, Narration, NarrationLine};
+use crate::model::narration::{Claim, Election, Importance, Narration, NarrationLine};
 
 /// How many of the newest happenings are looked at.
 const SEARCHED: usize = 2_000;
@@ -50,9 +50,7 @@ pub(crate) fn main_happening_since(timeline: &Timeline, first: u64) -> Option<Su
             let line = Narration::line_of(timeline.world(), happening)?;
             let is_decision = matches!(
                 line.caption.what,
-                Claim::Election(Campaigns { .. } | Wins { .. } | StepsDown { .. })
-                    | Claim::Log(_)
-                    | Claim::Client(Client::Reads { .. })
+                Claim::Election(Campaigns { .. } | Wins { .. } | StepsDown { .. }) | Claim::Log(_)
             );
             is_decision.then_some((line.importance, false))
         }

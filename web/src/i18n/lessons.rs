@@ -14,9 +14,12 @@ texts! {
     gallery_loads { "Loading the lessons…" "正在加载课程…" }
     next_index_legend { "Each follower’s nextIndex is marked with" "每个跟随者的 nextIndex 标记为" }
     snapshot_content(keys: &str, index: u64, term: u64) {
-        "The leader’s snapshot: {keys}, up to index {index} of term {term}"
-        "领导者的快照：{keys}，截至任期 {term} 的索引 {index}"
+        "A snapshot would hold {keys}, up to index {index} of term {term}"
+        "此时的快照会包含 {keys}，截至任期 {term} 的索引 {index}"
     }
+    lesson_read(key: &str, peer: u64) { "get {key} at peer {peer}: " "在节点 {peer} 读取 {key}：" }
+    read_has_no_reply { "no reply" "没有回复" }
+    ask_why_of(event: &str) { "Why: {event}" "为什么：{event}" }
     configuration_on(peers: &str) { "Configuration on {peers}" "节点 {peers} 上的配置" }
     only_voters { "voters" "投票者" }
     old_voters { "old" "旧" }

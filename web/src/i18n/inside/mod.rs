@@ -28,7 +28,7 @@ texts! {
     inside_no_peer { "No peer runs on this machine" "这台机器上没有节点" }
     inside_stabled { "saved by this peer" "本节点已保存" }
     inside_stabled_later { "once it is saved" "保存后才算数" }
-    inside_committed { "saved by a majority" "多数派已保存" }
+    inside_committed { "safe to apply" "可以安全应用" }
     inside_applied { "executed" "已执行" }
     inside_waiting { "waiting" "等待中" }
     inside_no_client { "no client" "没有客户端" }

@@ -6,6 +6,7 @@ use raft_sim::World;
 use raft_sim::lesson::Highlight;
 use yew::prelude::*;
 
+use super::last_read::last_read;
 use crate::i18n::Lang;
 use crate::lessons::words::Thing;
 use crate::model::entry_text::NO_OP;
@@ -37,6 +38,9 @@ pub(super) struct LessonLogsProps {
     pub(super) is_disks: bool,
     /// Marks in each follower's log where the leader will send next.
     pub(super) shows_next_index: bool,
+    /// Adds what the client has read.
+    #[prop_or_default]
+    pub(super) shows_read: bool,
     /// The peers to ring.
     pub(super) peers: Vec<u64>,
     pub(super) pointed: Option<Thing>,
@@ -88,6 +92,10 @@ pub(super) fn LessonLogs(props: &LessonLogsProps) -> Html {
     let is_real =
         !matches!(panel.session.story_disks(), StoryDisks::Unused | StoryDisks::Unavailable);
     let has_votes = !props.is_disks && notes.iter().any(|notes| notes.vote.is_some());
+    let has_marks = notes
+        .iter()
+        .filter_map(|it| it.next_index)
+        .any(|it| (logs.first..=logs.last).contains(&it));
     let saved: &[&str] =
         if props.is_disks { &[lang.legend_term(), lang.column_vote()] } else { &[] };
     html! {
@@ -101,8 +109,9 @@ pub(super) fn LessonLogs(props: &LessonLogsProps) -> Html {
                 { index_row(logs.first..=logs.last, saved, has_votes.then(|| lang.column_answer()), lang) }
                 { for logs.lanes.iter().zip(notes).map(|(lane, notes)| row(logs, (lane, notes), has_votes, props)) }
             </div>
-            if !props.is_disks { { caption(logs, props.shows_next_index, lang) } }
+            if !props.is_disks { { caption(logs, props.shows_next_index && has_marks, lang) } }
             if let Some(snapshot) = snapshot { <p class="snapshot-content">{ snapshot }</p> }
+            if props.shows_read { { panel.session.read(|now| last_read(now.world(), lang)) } }
         </div>
     }
 }
@@ -156,6 +165,7 @@ fn row(
     let slot = |(column, cell): (usize, &Option<Cell>)| {
         let index = logs.first + column as u64;
         let before = column.checked_sub(1).and_then(|at| lane.cells[at].as_ref());
+        let cell = cell.as_ref().filter(|it| !props.is_disks || it.stable != Some(false));
         let is_next = props.shows_next_index && notes.next_index == Some(index);
         html! {
             <span class={classes!("slot", cell.is_none().then(|| logs.gap(lane, index)), is_next.then_some("next-index"))} role="cell">

@@ -15,6 +15,7 @@
 
 mod bars;
 mod configurations;
+mod last_read;
 mod logs;
 mod narrator;
 mod plain;
@@ -155,7 +156,7 @@ fn picture(
                 panel={panel.clone()} is_disks={view.picture == Picture::Disks}
                 columns_max={if view.picture == Picture::Logs { u64::MAX } else { COLUMNS_MAX }}
                 shows_next_index={view.all_texts.contains("nextIndex")} peers={peers.clone()}
-                pointed={pointed.cloned()} highlight={view.highlight.clone()}
+                pointed={pointed.cloned()} highlight={view.highlight.clone()} shows_read={view.picture != Picture::Disks}
             />
         }
     };
@@ -173,7 +174,10 @@ fn picture(
     html! {
         <div class={classes!("lesson-picture", class, members.is_some().then_some("with-members"))}>
             <div class="lesson-ring" hidden={!has_ring}>
-                if has_ring { { ring(view, peers.clone(), in_event, props) } }
+                if has_ring {
+                    { ring(view, peers.clone(), in_event, props) }
+                    { panel.session.read(|now| last_read::last_read(now.world(), panel.lang)) }
+                }
             </div>
             { members }
             if has_logs {

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::words::marked_text;
 use super::{does, is_guessing};
-use crate::explain::main_happening_since;
+use crate::explain::{EventDetails, main_happening_since};
 use crate::lessons::words::Thing;
 use crate::lessons::{LessonAction, LessonPlayer, Prompt, QuestionView, StepView};
 use crate::model::violations::violation_of;
@@ -53,7 +53,8 @@ pub(super) fn narrator(
     }
 }
 
-/// Leads to the causes of the main thing that has happened in this beat.
+/// Leads to the causes of the main thing that has happened in this beat. The text may be about
+/// something else, so the link names its subject.
 fn why(view: &StepView, panel: &PanelProps) -> Html {
     // The text beside these pictures is not about a decision of a peer.
     let has_causes = !matches!(view.picture, Picture::Plain | Picture::Disks);
@@ -62,8 +63,13 @@ fn why(view: &StepView, panel: &PanelProps) -> Html {
     let found = first
         .and_then(|first| panel.session.read(|now| main_happening_since(now.timeline(), first)));
     let Some(subject) = found else { return Html::default() };
+    let details =
+        panel.session.read(|now| EventDetails::of(now.timeline(), subject.event, panel.lang));
+    let named = details.effects.iter().find(|effect| Some(effect.number) == subject.happening);
+    let Some(effect) = named.or(details.effects.last()) else { return Html::default() };
+    let label = panel.lang.ask_why_of(&effect.text);
     let onclick = panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Why(subject))));
-    html! { <button class="link" {onclick} aria-haspopup="dialog">{ panel.lang.ask_why() }</button> }
+    html! { <button class="link" {onclick} aria-haspopup="dialog" title={label.clone()}>{ label }</button> }
 }
 
 fn prompt(prompt: &Prompt, has_focus: bool, panel: &PanelProps) -> Html {
