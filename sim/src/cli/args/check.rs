@@ -14,9 +14,10 @@ const TRIES: usize = 40;
 const SEARCH_TIME: Duration = Duration::from_secs(60);
 
 const EXAMPLES: &str = "\
-Detects which parts you have implemented, runs TinyKV's unit tests, retries the causes from your last
-check, then runs `peers` and `stress`. In the Raft folder, only Raft is checked; anywhere else in the
-lab, the key-value service is checked too. Your lab's files are not modified. See docs/your-raft.md.
+Detects which parts you have implemented, runs TinyKV's unit tests, retries the causes from your \
+last check, then runs `peers` and `stress`. In the Raft folder, only Raft is checked; anywhere else \
+in the lab, the key-value service is checked too. Your lab's files are not modified. See \
+docs/your-raft.md.
 
 Examples:
   raft-sim check                    in any folder of your lab

@@ -29,7 +29,7 @@ use self::checker::Checker;
 use crate::args::CheckArgs;
 use crate::lab::{self, Code, Stop};
 use crate::output::Output;
-use crate::{get_go, interrupt};
+use crate::{files, get_go, interrupt};
 
 pub(crate) fn check(args: &CheckArgs, out: &Output) -> Result<u8, Stop> {
     let is_class = args.folders.len() > 1 || args.tests.is_some();
@@ -50,7 +50,11 @@ fn check_lab(args: &CheckArgs, out: &Output) -> Result<u8, Stop> {
     let folder = args.folder();
     get_go::offer(folder, out);
     interrupt::catch()?;
-    let lab = Lab::find(folder)?;
+    let lab = Lab::find(folder).map_err(|error| {
+        // A file that is in no lab may be meant for another command.
+        let refusal = folder.is_file().then(|| files::parse_stream(folder, &[], |_| Ok(())).err());
+        refusal.flatten().map_or_else(|| error.into(), Stop::Error)
+    })?;
     let refusal = lab::refusal(&lab, folder);
     // The key-value lab is checked too, unless the user stands in the Raft's own folder.
     let folders = folder.canonicalize().ok().zip(lab.root.join(&lab.package).canonicalize().ok());
