@@ -16,13 +16,7 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
-  ci:
-    uses: ./.github/workflows/ci.yml
-    with:
-      upload-page: true
-
   site:
-    needs: ci
     runs-on: ubuntu-latest
     timeout-minutes: 5
     permissions:
@@ -40,11 +34,23 @@ jobs:
             cat error.txt
             grep -q 'HTTP 404' error.txt
           fi
+          # A push is tested even if nobody hosts the page. A manual run is meant to publish it.
+          if [ "$GITHUB_EVENT_NAME" = workflow_dispatch ] && [ "$source" != workflow ]; then
+            echo "::error::Choose Settings > Pages > Source: GitHub Actions, then start a new run."
+            exit 1
+          fi
         env:
           GH_TOKEN: ${{ github.token }}
 
-  publish:
+  ci:
     needs: site
+    if: ${{ !cancelled() && (github.event_name == 'push' || needs.site.result == 'success') }}
+    uses: ./.github/workflows/ci.yml
+    with:
+      upload-page: true
+
+  publish:
+    needs: [site, ci]
     if: needs.site.outputs.source == 'workflow'
     runs-on: ubuntu-latest
     timeout-minutes: 15
