@@ -1,8 +1,8 @@
-// Takes the pictures of docs/playground.md and films a first visit: `node screenshots.mjs <folder>`. Seeds
+// Takes the pictures of docs/playground.md and films a first visit: `node screenshots.mjs <folder> [name...]`. Seeds
 // and moments are fixed, so a picture changes only when the page does.
 
 import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
+import { join, parse } from "node:path";
 import { chromium } from "playwright-core";
 
 import { ARGS, executable } from "./lib/browser.mjs";
@@ -11,9 +11,9 @@ import { film } from "./lib/film.mjs";
 import { selectPeer, tool } from "./lib/page.mjs";
 import { serve } from "./lib/server.mjs";
 
-const [folder] = process.argv.slice(2);
+const [folder, ...names] = process.argv.slice(2);
 if (!folder) {
-  console.error("usage: node screenshots.mjs <folder>");
+  console.error("usage: node screenshots.mjs <folder> [name...]");
   process.exit(2);
 }
 
@@ -225,15 +225,25 @@ async function picture(browser, url, { name, query = "seed=7&paused=1", act = []
   await page.close();
 }
 
+const known = [...PICTURES.map(({ name }) => name), "first-minute"];
+const wanted = names.length > 0 ? names.map((name) => parse(name).name) : known;
+const unknown = wanted.find((name) => !known.includes(name));
+if (unknown !== undefined) {
+  console.error(`there is no picture "${unknown}"; choose from: ${known.join(", ")}`);
+  process.exit(2);
+}
+
 // The server tidies up after a test; here, after the script.
 const ends = [];
 const browser = await chromium.launch({ executablePath: await executable(), args: ARGS });
 try {
   const url = await serve({ after: (end) => ends.push(end) });
   await mkdir(folder, { recursive: true });
-  for (const each of PICTURES) await picture(browser, url, each);
-  await film(browser, url, join(folder, "first-minute.webp"), FIRST_MINUTE);
-  console.log("first-minute.webp");
+  for (const each of PICTURES.filter(({ name }) => wanted.includes(name))) await picture(browser, url, each);
+  if (wanted.includes("first-minute")) {
+    await film(browser, url, join(folder, "first-minute.webp"), FIRST_MINUTE);
+    console.log("first-minute.webp");
+  }
 } finally {
   await browser.close();
   for (const end of ends) await end();

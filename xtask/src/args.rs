@@ -54,8 +54,8 @@ Usage: cargo xtask <command> [options]
   package bundle raft-sim and the playground as an archive and a wheel in target/packages
             --page DIR    use this playground build instead of building dist/
             --target T    build for this target (same OS and architecture), such as musl
-  screenshots
-          regenerate the screenshots in docs/playground.md from the build in dist/
+  screenshots [NAME...]
+          retake the named pictures of docs/pictures, or all, from the build in dist/
   help    print this help
 
 Missing tools are built once into a per-user cache folder (~/.cache/raft-playground);
@@ -90,7 +90,7 @@ pub(crate) enum Command {
     /// The `profile` command of version 0.1.0. It now only prints that it is no longer needed.
     Profile,
     /// Take the screenshots for `docs/playground.md`.
-    Screenshots,
+    Screenshots(Vec<String>),
 }
 
 /// Options of `serve`.
@@ -169,7 +169,7 @@ pub(crate) fn parse(args: impl IntoIterator<Item = OsString>) -> Result<Command>
         "dist" => without_options(&mut args, Command::Dist),
         "package" => Ok(Command::Package(package_options(&mut args)?)),
         "profile" => without_options(&mut args, Command::Profile),
-        "screenshots" => without_options(&mut args, Command::Screenshots),
+        "screenshots" => Ok(Command::Screenshots(remaining(&mut args)?)),
         "help" => Ok(Command::Help),
         other => bail!("unknown command `{other}`; see `cargo xtask help`"),
     }

@@ -72,7 +72,7 @@ fn run() -> Result<()> {
             println!("`profile` is no longer needed: the playground's wasm module is not split");
             Ok(())
         }
-        Command::Screenshots => screenshots::screenshots(&project),
+        Command::Screenshots(names) => screenshots::screenshots(&project, &names),
     }
 }
 

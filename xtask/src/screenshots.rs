@@ -7,11 +7,11 @@ use crate::built_page;
 use crate::project::Project;
 use crate::sh;
 
-/// Takes all pictures.
+/// Takes the pictures with these names. Without a name, takes all.
 ///
 /// # Errors
-/// There is no built page, or no browser.
-pub(crate) fn screenshots(project: &Project) -> Result<()> {
+/// There is no built page or no browser, or a name is unknown.
+pub(crate) fn screenshots(project: &Project, names: &[String]) -> Result<()> {
     let pictures = project.root.join("docs").join("pictures");
-    sh::run(built_page::script(project, "pictures")?.arg("--").arg(pictures))
+    sh::run(built_page::script(project, "pictures")?.arg("--").arg(pictures).args(names))
 }
