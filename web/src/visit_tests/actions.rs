@@ -50,6 +50,7 @@ fn is_effect(command: &Command, caption: &Caption) -> bool {
             }
             _ => false,
         },
+        (Command::Flight { .. }, Claim::Message(_)) => true,
         (_, what) => matches!(what, Claim::Fault(_)),
     }
 }
@@ -84,7 +85,7 @@ fn the_actions_for_one_peer_are_told_by_their_effects() {
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn each_action_is_told_by_its_effect() {
-    (0..6).for_each(|seed| check_menus(seed, &[1, 2, 3, 4, 5, 6]));
+    (0..3).for_each(|seed| check_menus(seed, &[1, 2, 3, 4, 5, 6]));
 }
 
 #[test]

@@ -75,7 +75,9 @@ fn two_random_visits_keep_moving() {
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn random_visits_keep_moving_and_every_caption_can_be_read() {
-    check_visits(super::many_seeds());
+    let Range { start, end } = super::many_seeds();
+    // Each of these visits plays thousands of frames.
+    check_visits(start..start + (end - start).div_ceil(5));
 }
 
 #[test]

@@ -71,7 +71,10 @@ fn a_retry_is_told_as_a_retry_and_its_old_entry_as_a_copy() {
     reader.does(&Suggestion::of(world)[1].commands(world));
     let apart = reader.watches(2_300);
     assert_says(&apart, "Two leaders");
-    assert_says(&apart, "automatic client…retries…x = 4");
+    let lines = Narration::lines(reader.simulation.world());
+    let history: Vec<_> = lines.filter_map(|line| Lang::En.story_line(&line.caption)).collect();
+    assert_says(&history.join("\n"), "automatic client…retries…x = 4");
+    assert!(!apart.contains("automatic client"), "{apart}");
     assert_says(&apart, "x = 4 is safe…3 of 5");
     reader.does(&[Command::Heal]);
     assert_says(&reader.watches(900), "a copy…sent again");
