@@ -237,7 +237,7 @@ test("the page refuses what makes no sense, and nothing breaks", async (t) => {
       () => raft.crash(9),
       () => raft.crash("one"),
       () => raft.put("", "no key"),
-      () => raft.put("k".repeat(65), "long"),
+      () => raft.put("k".repeat(257), "long"),
       () => raft.put("k", 5),
       () => raft.partition([[1], [1]]),
       () => raft.step(-1),
@@ -255,6 +255,6 @@ test("the page refuses what makes no sense, and nothing breaks", async (t) => {
   assert.ok(refused.every((error) => error !== null), JSON.stringify(refused));
   await tool(page, "Store");
   await ask(page, 'get ""');
-  await page.getByRole("alert").getByText(/key .*1 to 64\b/i).waitFor();
+  await page.getByRole("alert").getByText(/key .*1 to 256\b/i).waitFor();
   await assertSound(page, browser);
 });

@@ -7,8 +7,8 @@ import { axeFaults, installAxe } from "./lib/axe.mjs";
 import { launch } from "./lib/browser.mjs";
 import { assertSound, leader, open, state, until } from "./lib/cluster.mjs";
 import { layoutFaults } from "./lib/layout.mjs";
-import { QUIET, tool } from "./lib/page.mjs";
-import { QUERY, press } from "./lib/saved.mjs";
+import { QUIET, selectPeer, tool } from "./lib/page.mjs";
+import { QUERY, clusters, manage, press } from "./lib/saved.mjs";
 import { serve } from "./lib/server.mjs";
 import { CLIPBOARD, REAL_PAIRS, breakDatabase, fill, latest, paste, prompt, putLines, row, stored, user, users } from "./lib/store.mjs";
 import { drawn } from "./lib/views.mjs";
@@ -252,3 +252,57 @@ for (const device of [{ locale: "zh-CN" }, { ...PHONE, locale: "en" }]) {
     assert.deepEqual([...faults], []);
   });
 }
+
+test("keys of 256 bytes survive a snapshot, a link, a reload and an export", async (t) => {
+  const { browser, page } = await start(t);
+  const pairs = [[`${"/path".repeat(51)}a`, "1"], [`${"键".repeat(85)}b`, "2"]];
+  const holdsAll = (page) => Promise.all(pairs.map((pair) => holds(page, pair)));
+  const down = ((await leader(page)) % 5) + 1;
+  await page.evaluate((id) => window.raft.crash(id), down);
+  await paste(page, putLines([...pairs, ...users(50)]));
+  await latest(page).getByText("52 OK").waitFor();
+  await until(page, ({ peers }) => peers.every((peer) => !peer.up || peer.last_index - peer.log.length > 20));
+  await page.evaluate((id) => window.raft.restart(id), down);
+  await holdsAll(page);
+  await holdsAll(await open(browser, page.url().split("?")[0], `#${await page.evaluate(() => window.raft.link())}`));
+  await page.reload();
+  await page.waitForFunction(() => window.raft !== undefined);
+  await holdsAll(page);
+  const dialog = await clusters(page);
+  const [file] = await Promise.all([page.waitForEvent("download"), manage(dialog, "Export", "Cluster 1")]);
+  await dialog.getByLabel("From a file").setInputFiles(await file.path());
+  await press(dialog, "Open: Cluster 2");
+  await dialog.waitFor({ state: "hidden" });
+  await holdsAll(page);
+  await assertSound(page, browser);
+});
+
+test("paths can be told apart, and unsent text outlives the filter and the tool", async (t) => {
+  const { browser, page } = await start(t);
+  await page.evaluate(() => window.raft.pause());
+  const keys = ["north", "south"].flatMap((site) => ["import", "export"].map((job) => `/${site}/warehouse/scheduler/nightly-jobs/${job}/settings/retry/timeout`));
+  await fill(page, keys.map((key) => [key, "1"]));
+  await page.getByRole("searchbox").fill("*jobs*");
+  const looks = new Set();
+  for (const key of keys) looks.add((await row(page, key).getByRole("button").screenshot()).toString("base64"));
+  assert.equal(looks.size, keys.length);
+
+  const editor = page.getByRole("textbox", { name: "Value" });
+  await prompt(page).fill("put half");
+  await press(page, keys[0], { exact: true });
+  await press(page, "Edit");
+  await editor.fill("unsent");
+  await page.getByRole("searchbox").fill("south");
+  await editor.waitFor({ state: "detached" });
+  await page.getByRole("searchbox").fill("");
+  assert.equal(await editor.inputValue(), "unsent");
+  await tool(page, "Faults");
+  await selectPeer(page, 1);
+  await tool(page, "Store");
+  await press(page, keys[0], { exact: true });
+  assert.deepEqual([await editor.inputValue(), await prompt(page).inputValue()], ["unsent", "put half"]);
+  await press(page, "Cancel");
+  await press(page, "Edit");
+  assert.equal(await editor.inputValue(), "1");
+  await assertSound(page, browser);
+});

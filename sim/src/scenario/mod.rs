@@ -46,7 +46,7 @@ pub(crate) const STORES_MAX: usize = 9;
 pub const COMMANDS_MAX: usize = 10_000;
 const TINYKV_FIRST_INDEX: u64 = raft_kv::INIT_LOG_INDEX + 1;
 const FAR_LATENCY: Span = Span { min_us: 90_000, max_us: 110_000 };
-const KEY_BYTES_MAX: usize = 64;
+const KEY_BYTES_MAX: usize = 256;
 pub(crate) const BATCH_MAX: usize = 16;
 pub(crate) const HOUR_US: u64 = 3_600_000_000;
 /// The maximum duration of a run. This is also the maximum time after its last command at which a
@@ -649,7 +649,7 @@ mod tests {
             commands(vec![(1, Command::Heal), (u64::MAX, Command::Heal)])
                 .contains(Quantity::TimeOfCommand.name())
         );
-        let key = "k".repeat(65);
+        let key = "k".repeat(257);
         let get = Command::Request { client: 0, op: Op::Get { key }, to: None };
         assert!(commands(vec![(1, get)]).contains("key length"));
     }

@@ -293,8 +293,8 @@ mod tests {
         let key = |key: &str| Op::Get { key: key.into() };
         let request = |op| Command::Request { client: 0, op, to: None };
         let error = request(key("")).validate(3).unwrap_err();
-        assert_has(&Lang::En.reason(&error), &["key", "1 to 64 bytes"]);
-        assert_has(&Lang::Zh.reason(&error), &["键", "1 到 64 个字节", "汉字"]);
+        assert_has(&Lang::En.reason(&error), &["key", "1 to 256 bytes"]);
+        assert_has(&Lang::Zh.reason(&error), &["键", "1 到 256 个字节", "汉字"]);
         let none = Scenario { peers: 0, ..Scenario::new(1) };
         let error = LinkError::from(none.validate().unwrap_err());
         let (en, zh) = (Lang::En.reason(&error), Lang::Zh.reason(&error));

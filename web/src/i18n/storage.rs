@@ -176,8 +176,8 @@ texts! {
         "此浏览器不说明会保留保存的集群多久。重要的集群请导出"
     }
     still_opening {
-        "The browser has not opened the saved cluster yet. A tab of this page that it has put to sleep may be in the way: switch to that tab, or close it. Until then this tab runs another cluster in memory"
-        "浏览器还没有打开保存的集群。可能是本页面的某个休眠标签页挡住了它：请切换到那个标签页，或关闭它。在此之前，本标签页在内存中运行另一个集群"
+        "The browser has not opened the saved cluster yet. A large one takes a while. If it does not appear, a tab of this page that it has put to sleep may be in the way: switch to that tab, or close it. Until then this tab runs another cluster in memory"
+        "浏览器还没有打开保存的集群。较大的集群需要一些时间。如果一直打不开，可能是本页面的某个休眠标签页挡住了它：请切换到那个标签页，或关闭它。在此之前，本标签页在内存中运行另一个集群"
     }
     cluster_vacant {
         "No other tab runs the saved cluster any more, and you can open it here. A run that is kept in memory only ends then, unless you save it as a cluster first"

@@ -22,6 +22,15 @@ texts! {
     hide_reply { "Hide" "收起" }
     entry_link(index: u64) { "entry {index}" "条目 {index}" }
     read_index_link(index: u64) { "read index {index}" "读索引 {index}" }
+    overlaps_write {
+        "sent before the write above was answered, so either order is correct"
+        "发出时上面的写入还没有得到回复，所以两种顺序都正确"
+    }
+    star_is_no_pattern {
+        "only the key with this exact name: * is no wildcard here, but delete a..b takes a range"
+        "只针对名称完全相同的键：这里的 * 不是通配符，删除范围请用 delete a..b"
+    }
+    keys_are_loading { "opening the saved keys…" "正在打开保存的键…" }
     stale_read(peer: u64, index: u64) {
         "stale: a leader trusted its lease, and peer {peer} replied without entry {index}"
         "过期读：领导者信任了自己的租约，节点 {peer} 回复时还没有条目 {index}"
@@ -119,8 +128,8 @@ impl Lang {
                 let part = shortened(part, 24);
                 say!(
                     self,
-                    "“{part}” is ambiguous here. Put the value in quotes. A line has one command, unless it is a batch, and there are no options.",
-                    "这里的“{part}”有歧义，请给值加上引号。除 batch 外每行只有一条命令，命令也没有选项。"
+                    "“{part}” is ambiguous here. Put the whole key or value in quotes. A line has one command, unless it is a batch, and no options or comment.",
+                    "这里的“{part}”有歧义，请给整个键或值加上引号。除 batch 外每行只有一条命令，命令后也不能带选项或注释。"
                 )
             }
             LineError::UnknownOption(option) => {

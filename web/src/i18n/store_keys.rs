@@ -49,7 +49,7 @@ impl Lang {
         match holding {
             Holding::Same => say!(self, &"this value", &"此值"),
             Holding::Older => say!(self, &"an older value", &"较旧的值"),
-            Holding::Missing => say!(self, &"not there yet", &"还没有"),
+            Holding::Missing => say!(self, &"not applied yet", &"尚未应用"),
         }
     }
 

@@ -180,6 +180,11 @@ impl Session {
         self.saved_cluster.observed.borrow().is_some()
     }
 
+    /// Returns true while another run stands in for a saved cluster that is slow to open.
+    pub(crate) fn is_still_opening(&self) -> bool {
+        self.notices().iter().any(|notice| notice.kind == NoticeKind::Opening)
+    }
+
     /// Opens the last cluster of this tab. If the browser is slow, this function returns early, and
     /// the cluster replaces the present run later.
     pub(super) async fn open_saved(self: &Rc<Self>) {

@@ -173,12 +173,6 @@ pub(crate) fn use_element_size(node: &NodeRef) -> ElementSize {
     *size
 }
 
-/// Width and height of an element in pixels, see [`use_element_size`].
-#[hook]
-pub(crate) fn use_size(node: &NodeRef) -> (i32, i32) {
-    use_element_size(node).pixels
-}
-
 /// Resizes a canvas to its size on the screen in device pixels, and clears it.
 pub(crate) fn surface(node: &NodeRef, (width, height): (i32, i32)) -> Option<Surface> {
     let canvas = node.cast::<HtmlCanvasElement>()?;

@@ -35,7 +35,7 @@ pub(crate) const STEPS_MAX: usize = 50;
 const TITLE_BYTES_MAX: u64 = 300;
 const TEXT_BYTES_MAX: u64 = 4_000;
 const COMMANDS_MAX: usize = 32;
-const KEY_BYTES_MAX: u64 = 64;
+const KEY_BYTES_MAX: u64 = 256;
 const LABS_MAX: usize = 8;
 const WORDS_MAX: usize = 12;
 /// The limit of a chapter, a source, a word and the label of an act.
@@ -205,7 +205,7 @@ pub enum Highlight {
     },
     /// A key of the store.
     Key {
-        /// The key, of 1 to 64 bytes.
+        /// The key, of 1 to 256 bytes.
         key: String,
     },
 }

@@ -106,7 +106,7 @@ pub(crate) enum LineError {
     OpenQuote,
     TextAfterQuote,
     UnknownEscape,
-    /// This part of an unquoted value may also be a sign, a peer or an option.
+    /// This part of an unquoted `put` may also be a sign, a peer, an option, a comment or a quote.
     Ambiguous(String),
     /// An option of etcdctl, such as `--prefix`.
     UnknownOption(String),

@@ -1,6 +1,7 @@
 //! Reads a `put` whose words are not simply a key and a value: `put u {"a": 1}`, `put x="a b"`.
 
 use raft_sim::Op;
+use serde::de::IgnoredAny;
 
 use super::words::{Words, half_width, is_option, starts_with_quote};
 use super::{LineError, Typed, Verb, folded};
@@ -18,6 +19,7 @@ pub(super) fn put(mut line: Words<'_>) -> Result<Typed<'_>, LineError> {
     if key.is_separator() || key.is("=") {
         return Err(USAGE);
     }
+    let open_key = key.has_open_quote().then(|| key.text.clone());
     let joined = line.rest.strip_prefix(['=', '＝']);
     let mut ahead = line;
     if let Some(value) = joined {
@@ -46,7 +48,7 @@ pub(super) fn put(mut line: Words<'_>) -> Result<Typed<'_>, LineError> {
     }
     let (value, rest) = line.rest.split_once('\n').unwrap_or((line.rest, ""));
     // In `put a=b c d`, the key may be `a` or `a=b`.
-    match ambiguous_part(value).or(joined.map(|_| "=")) {
+    match open_key.as_deref().or_else(|| ambiguous_part(value)).or(joined.map(|_| "=")) {
         Some(part) => Err(LineError::Ambiguous(part.into())),
         None => typed(value.trim_end().into(), None, rest),
     }
@@ -58,9 +60,11 @@ fn ambiguous_part(value: &str) -> Option<&str> {
         |word: &&str| folded(word).strip_prefix('@').is_some_and(|id| id.parse::<u64>().is_ok());
     let is_of_redis = |word: &&str| REDIS_OPTIONS.contains(&&*folded(word));
     let words = || value.split_whitespace();
+    let is_json = || serde_json::from_str::<IgnoredAny>(value).is_ok();
     let separator = value.matches(|sign| half_width(sign) == ';').next();
     separator
         .or_else(|| words().next_back().filter(is_peer))
         .or_else(|| words().nth(1).filter(is_of_redis))
         .or_else(|| words().find(|word| is_option(word)))
+        .or_else(|| words().skip(1).find(|word| word.starts_with('#')).filter(|_| !is_json()))
 }

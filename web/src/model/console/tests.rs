@@ -30,6 +30,11 @@ fn a_value_is_stored_as_it_was_typed() {
         ("SET 问候 “你好 世界”", "问候", "你好 世界"),
         ("ｐｕｔ\u{3000}名＝‘张 三’；", "名", "张 三"),
         ("put 句 你好；世界", "句", "你好；世界"),
+        ("put tint #fa0", "tint", "#fa0"),
+        ("put tag #raft in C#", "tag", "#raft in C#"),
+        (r#"put u {"flat": "no #4"}"#, "u", r#"{"flat": "no #4"}"#),
+        ("put 5\"disk old", "5\"disk", "old"),
+        ("put o'neil a b", "o'neil", "a b"),
         ("put b 2;", "b", "2"),
         ("put c = 3", "c", "3"),
         ("put c = a b", "c", "a b"),
@@ -85,6 +90,10 @@ fn what_is_unclear_is_refused() {
         ("put x see you @2", Ambiguous("@2".into())),
         ("put a 1; put b 2", Ambiguous(";".into())),
         ("put u={\"a\": 1}", Ambiguous("=".into())),
+        ("put tries 3   # usual", Ambiguous("#".into())),
+        ("put u {\"a\": 1} #note", Ambiguous("#note".into())),
+        ("put town:\"Old Mill\" 12", Ambiguous("town:\"Old".into())),
+        ("put 城:“新 港” 12", Ambiguous("城:“新".into())),
         ("set k v EX 10", Ambiguous("EX".into())),
         ("put k v --lease=1", Ambiguous("--lease=1".into())),
         ("get k --prefix", UnknownOption("--prefix".into())),
@@ -95,7 +104,7 @@ fn what_is_unclear_is_refused() {
     ] {
         assert_eq!(request(line), Err(why), "{line}");
     }
-    assert!(matches!(request(&format!("get {}", "键".repeat(22))), Err(Invalid(_))));
+    assert!(matches!(request(&format!("get {}", "键".repeat(86))), Err(Invalid(_))));
     assert_eq!(Verb::nearest_to("INCR"), Some(Verb::Cas));
 }
 

@@ -75,6 +75,11 @@ impl Word {
         starts_with_quote(value) || value.starts_with(['{', '[']) && !value.contains(['}', ']'])
     }
 
+    /// Returns true for `city:"New`. A single quote is more often an apostrophe.
+    pub(super) fn has_open_quote(&self) -> bool {
+        self.signs.is_some() && self.text.matches(['"', '“', '”', '＂']).count() % 2 == 1
+    }
+
     fn peer(&self) -> Option<u64> {
         self.folded().collect::<String>().strip_prefix('@')?.parse().ok()
     }

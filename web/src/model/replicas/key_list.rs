@@ -62,9 +62,16 @@ impl KeyList {
     /// The filter is a part of the key in either case, or a prefix and `*`.
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
         let filter = self.filter.as_bytes();
-        filter.is_empty()
-            || filter.strip_suffix(b"*").is_some_and(|prefix| key.starts_with(prefix))
-            || key.windows(filter.len()).any(|part| part.eq_ignore_ascii_case(filter))
+        let has = |wanted: &[u8]| {
+            wanted.is_empty() || key.windows(wanted.len()).any(|it| it.eq_ignore_ascii_case(wanted))
+        };
+        has(filter)
+            || match filter {
+                [b'*', middle @ .., b'*'] => has(middle),
+                [b'*', end @ ..] => key.ends_with(end),
+                [start @ .., b'*'] => key.starts_with(start),
+                _ => false,
+            }
     }
 
     /// Returns the number of keys that it had to look at.

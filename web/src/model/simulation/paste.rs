@@ -38,6 +38,12 @@ pub(crate) enum PasteEnd {
     NotSent(TimelineError),
 }
 
+impl Paste {
+    pub(crate) fn is_long(&self) -> bool {
+        self.total > WATCHED_MAX
+    }
+}
+
 impl Simulation {
     /// Sends the first command. In the past, this starts a new branch.
     pub(crate) fn start_paste(
@@ -87,7 +93,7 @@ impl Simulation {
     }
 
     pub(crate) fn pastes_at_full_speed(&self) -> bool {
-        self.is_running() && self.running_paste().is_some_and(|paste| paste.total > WATCHED_MAX)
+        self.is_running() && self.running_paste().is_some_and(Paste::is_long)
     }
 
     /// Runs a long paste for as long as `in_time` returns true.

@@ -1,5 +1,7 @@
 //! The form that adds a key, or changes its value.
 
+use std::cell::RefCell;
+
 use raft_sim::Op;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -9,6 +11,50 @@ use crate::model::console::{EditedValue, Sender};
 use crate::session::SessionAction;
 use crate::ui::PanelProps;
 use crate::widgets::deferred::deferred_callback;
+
+thread_local! {
+    /// Outlives the form, which closes with its row and with the tool.
+    static UNSENT: RefCell<Vec<Unsent>> = RefCell::default();
+}
+
+/// What the user has typed, and has neither written nor cancelled.
+#[derive(Clone)]
+struct Unsent {
+    /// `None` for a new key.
+    of: Option<String>,
+    new_name: String,
+    value: EditedValue,
+}
+
+fn unsent(key: Option<&str>) -> Option<Unsent> {
+    UNSENT.with_borrow(|all| all.iter().find(|it| it.of.as_deref() == key).cloned())
+}
+
+pub(super) fn unsent_value(key: Option<&str>) -> Option<EditedValue> {
+    Some(unsent(key)?.value)
+}
+
+/// Restores the unsent text in the two fields. The callback keeps their text, or with false drops it.
+#[hook]
+fn use_unsent(props: &KeyEditorProps, name: &NodeRef, area: &NodeRef) -> Callback<bool> {
+    let fields = (props.name.clone(), name.clone(), area.clone());
+    use_effect_with(fields.clone(), |(of, name, area)| {
+        if let Some(unsent) = unsent(of.as_deref()) {
+            name.cast::<HtmlInputElement>().inspect(|it| it.set_value(&unsent.new_name));
+            area.cast::<HtmlTextAreaElement>().inspect(|it| it.set_value(&unsent.value.text));
+        }
+    });
+    let ((of, name, area), is_escaped) = (fields, props.value.is_escaped);
+    deferred_callback(move |keeps: bool| {
+        let new_name = name.cast::<HtmlInputElement>().map(|it| it.value()).unwrap_or_default();
+        let text = area.cast::<HtmlTextAreaElement>().map(|it| it.value()).unwrap_or_default();
+        let typed = Unsent { of: of.clone(), new_name, value: EditedValue { text, is_escaped } };
+        UNSENT.with_borrow_mut(|all| {
+            all.retain(|it| it.of != of);
+            all.extend(keeps.then_some(typed));
+        });
+    })
+}
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct KeyEditorProps {
@@ -26,20 +72,24 @@ pub(super) struct KeyEditorProps {
 pub(super) fn KeyEditor(props: &KeyEditorProps) -> Html {
     let lang = props.panel.lang;
     let (name, area, problem) = (use_node_ref(), use_node_ref(), use_state(Html::default));
+    let keep = use_unsent(props, &name, &area);
+    let oninput = keep.reform(|_| true);
+    let close = props.on_close.reform(move |()| keep.emit(false));
     let write = {
+        let close = close.clone();
         let (props, name, area, problem) =
             (props.clone(), name.clone(), area.clone(), problem.setter());
         deferred_callback(move |()| {
             let key = props.name.clone().or_else(|| Some(name.cast::<HtmlInputElement>()?.value()));
             let Some((key, area)) = key.zip(area.cast::<HtmlTextAreaElement>()) else { return };
             match put(&props, key, area.value()) {
-                Ok(()) => props.on_close.emit(()),
+                Ok(()) => close.emit(()),
                 Err(why) => problem.set(html! { <p class="problem" role="alert">{ why }</p> }),
             }
         })
     };
     let onkeydown = {
-        let (write, close) = (write.clone(), props.on_close.clone());
+        let (write, close) = (write.clone(), close.clone());
         deferred_callback(move |event: KeyboardEvent| {
             match event.key().as_str() {
                 _ if event.is_composing() => return,
@@ -55,7 +105,7 @@ pub(super) fn KeyEditor(props: &KeyEditorProps) -> Html {
     let rows = text.split('\n').map(|line| 1 + line.len() / 60).sum::<usize>().clamp(2, 8);
     // Not a `<form>`: Enter in the field of the key would write an empty value.
     html! {
-        <div class="key-editor" {onkeydown}>
+        <div class="key-editor" {onkeydown} {oninput}>
             if props.name.is_none() {
                 <input
                     class="field" ref={name} aria-label={lang.key_field()} placeholder={lang.key_field()}
@@ -70,7 +120,7 @@ pub(super) fn KeyEditor(props: &KeyEditorProps) -> Html {
             { (*problem).clone() }
             <div class="key-acts">
                 <button class="main" onclick={write.reform(|_| ())} aria-keyshortcuts="Control+Enter">{ lang.write_key() }</button>
-                <button class="soft" onclick={props.on_close.reform(|_| ())}>{ lang.cancel() }</button>
+                <button class="soft" onclick={close.reform(|_| ())}>{ lang.cancel() }</button>
                 <small>{ if props.value.is_escaped { lang.value_is_escaped() } else { lang.write_key_hint() } }</small>
             </div>
         </div>

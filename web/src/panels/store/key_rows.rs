@@ -4,7 +4,7 @@ use bytes::Bytes;
 use raft_sim::Reply;
 use yew::prelude::*;
 
-use super::key_editor::KeyEditor;
+use super::key_editor::{KeyEditor, unsent_value};
 use super::keys_model::{KeyLine, TableView, text};
 use super::open_key::open_key;
 use crate::i18n::Lang;
@@ -22,8 +22,10 @@ const VALUE_ROOM: usize = 160;
 const OLD_VALUE_ROOM: usize = 14;
 /// The row of a longer value gives its size.
 const LONG_VALUE_BYTES: usize = 1_024;
-/// This many characters at the end of a key stay in sight when its column is too narrow.
-const KEY_END: usize = 6;
+/// In a narrow column, a key keeps this many bytes of its start in sight. The remaining room ends
+/// `KEY_DIFFERENCE` bytes after the place where the key differs from its neighbours.
+const KEY_START: usize = 12;
+const KEY_DIFFERENCE: usize = 8;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct KeyRowsProps {
@@ -59,7 +61,7 @@ pub(super) fn KeyRows(props: &KeyRowsProps) -> Html {
     };
     let groups: Html = view.lines.iter().map(group).collect();
     html! {
-        <table class={classes!("keys-table", (view.peers.len() > 5).then_some("many-peers"))} aria-label={lang.store_keys()} aria-rowcount={(view.rows + 1).to_string()}>
+        <table class={classes!("keys-table", (view.peers.len() > 5).then_some("many-peers"), view.has_long_keys.then_some("long-keys"))} aria-label={lang.store_keys()} aria-rowcount={(view.rows + 1).to_string()}>
             <thead>
                 <tr aria-rowindex="1">
                     <th scope="col">{ lang.key_field() }</th>
@@ -88,14 +90,9 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
         });
     });
     let name = one_line(&line.key);
-    let (start, end) = name.split_at(
-        name.char_indices()
-            .rev()
-            .take(KEY_END)
-            .take_while(|it| it.1.is_ascii())
-            .last()
-            .map_or(name.len(), |it| it.0),
-    );
+    let shown = line.shared_bytes + KEY_DIFFERENCE;
+    let (front, end) = name.split_at(name.ceil_char_boundary(shown.max(KEY_START)));
+    let (start, middle) = front.split_at(front.floor_char_boundary(KEY_START));
     let marks =
         holdings.iter().zip(&view.peers).map(|(holding, (_, is_down))| mark(*holding, *is_down));
     let same = holdings.iter().filter(|it| **it == Holding::Same).count();
@@ -106,7 +103,9 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
                     data-at={line.at.to_string()} tabindex={if line.at == view.tab_stop { "0" } else { "-1" }}
                     aria-expanded={is_open.to_string()} aria-label={name.clone()} title={name.clone()}
                 >
-                    <span>{ start }</span>{ end }
+                    { start }
+                    if !middle.is_empty() { <span class="key-middle"><bdi dir="ltr">{ middle }</bdi></span> }
+                    if !end.is_empty() { <span class="key-end">{ end }</span> }
                 </button>
             </th>
             <td translate="no">{ value(&line.row, lang) }</td>
@@ -142,7 +141,7 @@ fn details(
     panel: &PanelProps,
 ) -> Html {
     let editor = edited.setter();
-    let Some(value) = (**edited).clone() else {
+    let Some(value) = (**edited).clone().or_else(|| unsent_value(Some(&text(&line.key)))) else {
         let value = line.row.value.clone().or(line.row.deleted.clone()).unwrap_or_default();
         let on_edit = deferred_callback(move |_| {
             editor.set(Some(EditedValue::of(&text(&value))));

@@ -9,11 +9,16 @@ use crate::model::console::put_line;
 use crate::model::replicas::{Holders, KeyList, KeyRow, Replicas, Versions};
 use crate::model::simulation::Simulation;
 
+/// A longer key widens the column of keys.
+const SHORT_KEY_BYTES: usize = 15;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct KeyLine {
     /// The position among the filtered keys.
     pub at: usize,
     pub key: Bytes,
+    /// The length of the longest start that another listed key has too.
+    pub shared_bytes: usize,
     pub row: KeyRow,
     /// Empty unless the row is open.
     pub holders: Vec<Holders>,
@@ -32,6 +37,7 @@ pub(super) struct TableView {
     pub tab_stop: usize,
     /// The number of keys in the store, without the filter.
     pub total: usize,
+    pub has_long_keys: bool,
 }
 
 /// What the table keeps from one frame to the next.
@@ -73,7 +79,11 @@ impl TableModel {
             let row = replicas.row(&keys[at]);
             let versions = self.open.as_mut().filter(|_| open == Some(at));
             let pending = row.pending.as_ref().filter(|_| open == Some(at));
+            let shared =
+                |other: &Bytes| other.iter().zip(&keys[at]).take_while(|(a, b)| a == b).count();
+            let neighbours = keys[..at].last().into_iter().chain(keys.get(at + 1));
             KeyLine {
+                shared_bytes: neighbours.map(shared).max().unwrap_or(0),
                 at,
                 key: keys[at].clone(),
                 holders: versions.map(|(_, it)| replicas.holders(it)).unwrap_or_default(),
@@ -87,6 +97,7 @@ impl TableModel {
             rows: keys.len(),
             tab_stop: cursor.or(open).unwrap_or(start),
             total: replicas.newest.key_count(),
+            has_long_keys: keys.iter().any(|key| key.len() > SHORT_KEY_BYTES),
         }
     }
 }

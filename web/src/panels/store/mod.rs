@@ -23,7 +23,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 pub(crate) use self::answers::Answers;
-use self::key_editor::KeyEditor;
+use self::key_editor::{KeyEditor, unsent_value};
 use self::keys::{KeyTable, use_key_table};
 use self::keys_model::as_commands;
 use self::more::{MoreClients, ReadsChoice};
@@ -52,7 +52,7 @@ enum Form {
 #[component]
 pub(crate) fn Store(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let form = use_state_eq(|| None::<Form>);
+    let form = use_state_eq(|| unsent_value(None).map(|_| Form::NewKey));
     let copied = use_state(Html::default);
     // With these properties, a part is not drawn again just because time has passed.
     let still = PanelProps {
@@ -82,9 +82,13 @@ pub(crate) fn Store(panel: &PanelProps) -> Html {
         Form::Reads => html! { <Deferred<ReadsChoice> panel={panel.clone()} {on_back} /> },
     });
     let broken = matches!(verdict.order, Linearizability::Violated(_)).then_some("problem");
+    let count = match panel.session.is_still_opening() {
+        true => lang.keys_are_loading().into(),
+        false => lang.key_count(table.matching, table.total, is_saved),
+    };
     let aside = html! {
         <>
-            <span class="key-count">{ lang.key_count(table.matching, table.total, is_saved) }</span>
+            <span class="key-count">{ count }</span>
             <button class={classes!("link", broken)} onclick={panel.does::<MouseEvent>(UiAction::Show(Tool::Answers))}>
                 { verdict_in_short(&verdict, lang) }
             </button>

@@ -1,4 +1,5 @@
-//! The one line of the console that stands for all commands of a paste.
+//! The one line of the console that stands for all commands of a long paste. The commands of a
+//! short one are listed as if they had been typed, so its line only says that some have not run.
 
 use raft_sim::Request;
 
@@ -16,22 +17,28 @@ pub(super) struct PasteLine {
     pub done: usize,
     pub result: String,
     pub is_running: bool,
+    pub is_long: bool,
     pub is_open: bool,
 }
 
-/// The first request of the paste that request `id` belongs to.
+/// The first request of the long paste that request `id` belongs to.
 pub(super) fn paste_of(simulation: &Simulation, id: u64) -> Option<u64> {
-    simulation.pastes().find(|it| it.requests.binary_search(&id).is_ok())?.requests.first().copied()
+    let mut long = simulation.pastes().filter(|it| it.is_long());
+    long.find(|it| it.requests.binary_search(&id).is_ok())?.requests.first().copied()
 }
 
 impl PasteLine {
-    /// Returns `None` at a moment before the paste. `open` is a result of [`paste_of`].
+    /// Returns `None` at a moment before the paste, and after a short one has finished.
+    /// `open` is a result of [`paste_of`].
     pub(super) fn of(
         simulation: &Simulation,
         paste: &Paste,
         open: Option<u64>,
         lang: Lang,
     ) -> Option<Self> {
+        if !paste.is_long() && paste.end == Some(PasteEnd::Finished) {
+            return None;
+        }
         let world = simulation.world();
         let sent =
             &paste.requests[..paste.requests.partition_point(|id| *id <= world.last_request())];
@@ -72,6 +79,7 @@ impl PasteLine {
             done,
             result: lang.list(&parts),
             is_running,
+            is_long: paste.is_long(),
             is_open,
         })
     }

@@ -22,8 +22,9 @@ const ROWS_MAX: usize = 4;
 const INPUT_METHOD: u32 = 229;
 
 thread_local! {
-    /// Outlives the tool, which closes whenever the user looks at a peer or an entry.
+    // These outlive the tool, which closes whenever the user looks at a peer or an entry.
     static SENT: RefCell<SentLines> = RefCell::default();
+    static UNSENT: RefCell<String> = RefCell::default();
 }
 
 #[derive(Clone, Properties, PartialEq)]
@@ -55,6 +56,8 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
         sender,
         panel: props.panel.clone(),
     };
+    let restore = input.does(|input, ()| input.restore());
+    use_effect_with((), move |()| restore.emit(()));
     let part = |name: &str| {
         let (label, state, chosen, choices): (_, _, _, Vec<AttrValue>) = match name {
             "peer" => {
@@ -92,7 +95,7 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
                     <textarea
                         ref={input.area.clone()} rows={rows.to_string()} wrap="off" aria-label={lang.command_field()}
                         onkeydown={input.does(|input, event| input.key(&event))}
-                        oninput={input.does(|input, _| input.note.set(Html::default()))}
+                        oninput={input.does(|input, _| input.changed())}
                         placeholder={Verb::Put.example()} autocomplete="off" autocapitalize="off"
                         autocorrect="off" spellcheck="false" enterkeyhint="send"
                     />
@@ -131,6 +134,18 @@ impl Input {
 
     fn set_text(&self, text: &str) {
         self.area.cast::<HtmlTextAreaElement>().inspect(|area| area.set_value(text));
+        self.changed();
+    }
+
+    fn restore(&self) {
+        let unsent = UNSENT.take();
+        if !unsent.is_empty() {
+            self.set_text(&unsent);
+        }
+    }
+
+    fn changed(&self) {
+        UNSENT.set(self.text());
         self.note.set(Html::default());
     }
 

@@ -52,6 +52,10 @@ fn is_long(value: &str) -> bool {
     value.chars().nth(CHARS_SHOWN).is_some()
 }
 
+pub(super) fn has_data(reply: &Reply) -> bool {
+    matches!(reply, Reply::Value(Some(_)) | Reply::Swapped { done: false, .. }) || has_more(reply)
+}
+
 /// Returns true if [`result`] may leave a part of the reply out.
 pub(super) fn has_more(reply: &Reply) -> bool {
     match reply {

@@ -102,7 +102,7 @@ fn request_row(line: &RequestLine, tabindex: &'static str, panel: &PanelProps) -
             <button class="request" data-row="" onclick={toggles(line.id, is_open, panel)} aria-pressed={is_open.to_string()} {tabindex}>
                 <code title={line.text.clone()}>{ &line.text }</code>
                 <span class="answer">
-                    <span>{ &line.result }</span>
+                    <span translate={line.has_data.then_some("no")}>{ &line.result }</span>
                     if !line.notes.is_empty() { <small>{ " · " }{ &line.notes }</small> }
                     if line.has_more { { " " }<u>{ if is_open { lang.hide_reply() } else { lang.show_reply() } }</u> }
                 </span>
@@ -131,7 +131,7 @@ fn paste_row(paste: &PasteLine, panel: &PanelProps) -> Html {
                     <progress max={paste.total.to_string()} value={paste.done.to_string()} aria-label={name} />
                 }
             </span>
-            <button class="link" {onclick}>{ label }</button>
+            if paste.is_running || paste.is_long { <button class="link" {onclick}>{ label }</button> }
         </li>
     }
 }

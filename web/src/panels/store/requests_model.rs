@@ -5,10 +5,10 @@ use raft_sim::internal::{ReplyKind, attempts_of};
 use raft_sim::{Command, Op, Outcome, Reads, Refusal, Reply, Request, World};
 
 use super::paste_model::{PasteLine, paste_of};
-use super::reply_text::{RequestState, client_name, has_more, request_text, result};
+use super::reply_text::{RequestState, client_name, has_data, has_more, request_text, result};
 use crate::i18n::Lang;
 use crate::model::peer_log::{marks, term_at};
-use crate::model::request_keys::proposals_of;
+use crate::model::request_keys::{keys_of, proposals_of};
 use crate::model::simulation::Simulation;
 use crate::ui::Selection;
 
@@ -16,6 +16,8 @@ use crate::ui::Selection;
 const SHOWN: usize = 40;
 /// This many requests of the automatic client are shown, until there are others.
 const REGULAR_SHOWN: usize = 2;
+/// This many requests before a shown one are searched for a write that it overlaps.
+const OVERLAP_SEARCHED: usize = SHOWN;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct RequestLine {
@@ -23,6 +25,8 @@ pub(super) struct RequestLine {
     pub text: String,
     pub state: RequestState,
     pub result: String,
+    /// True if `result` quotes keys or values, which a translator must leave alone.
+    pub has_data: bool,
     /// Extra details: the client if it is not the default one, the peer if the user chose one, and
     /// the number of attempts if there were several.
     pub notes: String,
@@ -46,7 +50,7 @@ pub(super) struct LogPosition {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct ConsoleView {
-    /// The latest requests, oldest first. Those of a paste are listed while one of them is selected.
+    /// The latest requests, oldest first. Those of a long paste are listed while one of them is selected.
     pub requests: Vec<RequestLine>,
     pub pastes: Vec<PasteLine>,
     /// True if a request cannot end because time is paused.
@@ -86,6 +90,8 @@ impl ConsoleView {
                 text: known.map_or_else(|| request_text(request, lang), |it| it.text.clone()),
                 state,
                 result: result(simulation, request, lang),
+                has_data: is_done
+                    && matches!(&request.outcome, Some(Outcome::Done(it)) if has_data(it)),
                 notes: notes(world, request, lang),
                 latency_ms: request.ended_us.map(|end| (end - request.invoked_us) / 1_000),
                 is_marked: key.is_some_and(|key| request.op.touches_key(key)),
@@ -161,6 +167,32 @@ fn missed_write(world: &World, request: &Request) -> Option<(u64, u64)> {
     (index > read.applied).then_some((read.peer, index))
 }
 
+/// Returns true if the same client still waited for an earlier write of one of the request's keys.
+/// The list looks sequential, but the cluster may run the two in either order.
+fn overlaps_write(world: &World, request: &Request) -> bool {
+    let earlier = (1..request.id).rev().take(OVERLAP_SEARCHED).map_while(|id| world.request(id));
+    let mut open = earlier.filter(|it| {
+        it.client == request.client && it.ended_us.is_none_or(|end| end > request.invoked_us)
+    });
+    // A client with a session sends one request at a time.
+    !world.scenario().settings.sessions && open.any(|it| writes_key_of(&it.op, &request.op))
+}
+
+fn writes_key_of(write: &Op, other: &Op) -> bool {
+    match (write, other) {
+        (Op::Batch { ops }, _) => ops.iter().any(|it| writes_key_of(it, other)),
+        (_, Op::Batch { ops }) => ops.iter().any(|it| writes_key_of(write, it)),
+        // Two ranges meet if one has the start of the other.
+        _ => {
+            let meets = |a: &Op, b: &Op| match a {
+                Op::Scan { start, .. } | Op::DeleteRange { start, .. } => b.touches_key(start),
+                _ => keys_of(a).any(|key| b.touches_key(key)),
+            };
+            write.is_write() && (meets(write, other) || meets(other, write))
+        }
+    }
+}
+
 fn notes(world: &World, request: &Request, lang: Lang) -> String {
     let mut notes = Vec::new();
     if request.client > 0 {
@@ -171,12 +203,19 @@ fn notes(world: &World, request: &Request, lang: Lang) -> String {
         notes.push(lang.tries(request.attempts));
     }
     notes.extend(missed_write(world, request).map(|(peer, index)| lang.stale_read(peer, index)));
+    if matches!(request.outcome, Some(Outcome::Done(_))) && overlaps_write(world, request) {
+        notes.push(lang.overlaps_write().into());
+    }
+    if matches!(&request.op, Op::Delete { key } if key.ends_with(['*', '＊'])) {
+        notes.push(lang.star_is_no_pattern().into());
+    }
     lang.list(&notes)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::model::console::{NumberedCommand, Sender, parse};
     use raft_sim::{Command, Op, Scenario};
 
     fn lines(simulation: &Simulation, key: Option<&str>, lang: Lang) -> Vec<RequestLine> {
@@ -252,6 +291,49 @@ mod tests {
         assert!(simulation.world().requests().count() > SHOWN);
         let lines = lines(&simulation, None, Lang::En);
         assert_eq!((lines.len(), lines[0].text.as_str()), (1, "put own v"));
+    }
+
+    fn typed(text: &str) -> Vec<NumberedCommand> {
+        parse(text, Sender { client: 0, to: None, peers: 5 }).unwrap()
+    }
+
+    #[test]
+    fn a_request_says_when_it_overlapped_an_earlier_write_of_its_key() {
+        for (text, overlaps) in [
+            ("put k 1\nget k", true),
+            ("put k 1\nput k 2", true),
+            ("put k 1\nkeys k*", true),
+            ("delete a..z\nscan", true),
+            ("batch get a; put k 1\nget k", true),
+            ("batch put a 1; get k\nget k", false),
+            ("put j 1\nget k", false),
+            ("get k\nget k", false),
+        ] {
+            for events_between in [0, 1_000] {
+                let mut simulation = Simulation::new(&Scenario::new(1), true).unwrap();
+                for line in typed(text) {
+                    simulation.apply(line.command).unwrap();
+                    simulation.step(events_between);
+                }
+                simulation.step(1_000);
+                let notes = lines(&simulation, None, Lang::En).remove(1).notes;
+                let is_noted = notes.contains(Lang::En.overlaps_write());
+                assert_eq!(is_noted, overlaps && events_between == 0, "{text}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_short_paste_gets_its_replies_and_a_long_one_a_line() {
+        for (reads, requests, pastes) in [(1, 2, 0), (4, 5, 0), (5, 0, 1)] {
+            let mut simulation = Simulation::new(&Scenario::new(1), true).unwrap();
+            simulation.start_paste(typed(&format!("put k v{}", "\nget k".repeat(reads)))).unwrap();
+            simulation.step(2_000);
+            let view = ConsoleView::of(&simulation, None, &[], Lang::En);
+            assert_eq!((view.requests.len(), view.pastes.len()), (requests, pastes));
+            let mut reads = view.requests.iter().skip(1);
+            assert!(reads.all(|it| it.result == "v" && it.has_data && it.notes.is_empty()));
+        }
     }
 
     #[test]
