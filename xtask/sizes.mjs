@@ -1,5 +1,5 @@
-// Prints the size of every file of the built page, raw and compressed. Fails if the files that a
-// visitor loads before the page can be used exceed the limit.
+// Prints the size of each file that a visitor loads before the page can be used, raw and compressed.
+// Fails if together they exceed the limit.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -19,6 +19,7 @@ const LATER = /^((manual|editor-\w+)[\\/].*|(raft-)?worker.*|gallery.*|raft-web_
 const files = readdirSync(folder, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile())
   .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
+  .filter((file) => !LATER.test(relative(folder, file)))
   .sort();
 
 const rows = files.map((file) => {
@@ -34,13 +35,10 @@ const line = ([name, ...sizes]) => name.padEnd(width) + sizes.map(kib).join("");
 const title = (word) => word.padStart(12);
 
 console.log(" ".repeat(width) + ["raw", "gzip", "brotli"].map(title).join(""));
-const isManual = ([name]) => name.startsWith("manual");
-rows.filter((row) => !isManual(row)).forEach((row) => console.log(line(row)));
-console.log(line(["manual", ...sums(rows.filter(isManual))]));
+rows.forEach((row) => console.log(line(row)));
 console.log(line(["total", ...sums(rows)]));
 
-const first = rows.filter(([name]) => !LATER.test(name));
-const [, gzipped, start] = sums(first);
+const [, gzipped, start] = sums(rows);
 const kb = (bytes) => `${(bytes / 1000).toFixed(1)} KB`;
 console.log(`before the first interaction: ${kb(start)} after brotli, of at most ${kb(START_MAX)}; ${kb(gzipped)} after gzip`);
 if (start > START_MAX) {

@@ -10,6 +10,7 @@ import { layoutFaults } from "./lib/layout.mjs";
 import { button, goToStep, press } from "./lib/lessons.mjs";
 import { selectPeer } from "./lib/page.mjs";
 import { serve } from "./lib/server.mjs";
+import { variants } from "./lib/variants.mjs";
 
 const isBefore = (page, phase) => page.locator(`.phase-${phase}[aria-current]`).waitFor();
 const keys = (page) => page.locator(".inside-key").allTextContents();
@@ -127,7 +128,7 @@ test("a lesson shows the peer and the phase that each beat names", async (t) => 
   assert.deepEqual(browser.errors, []);
 });
 
-for (const [width, height, colorScheme, locale] of [[1280, 600, "light", "en"], [375, 667, "dark", "zh-CN"]]) {
+for (const [width, height, colorScheme, locale] of variants([[1280, 600, "light", "en"], [375, 667, "dark", "zh-CN"]])) {
   test(`each phase and a crash can be read and heard at ${width} × ${height}`, async (t) => {
     const touch = width < 900;
     const { page } = await afterWrite(t, { phase: "persist" }, { viewport: { width, height }, colorScheme, locale, hasTouch: touch, isMobile: touch });

@@ -11,6 +11,7 @@ import { button, press } from "./lib/lessons.mjs";
 import { QUIET, context, panel, selectPeer } from "./lib/page.mjs";
 import { drop, recording, shown } from "./lib/recordings.mjs";
 import { serve } from "./lib/server.mjs";
+import { variants } from "./lib/variants.mjs";
 
 const FACTS = "Store 5 acknowledges <b>entry 6</b>.";
 const SEND = { is: "send", messages: [["MsgAppendResponse", 2]], source: "kv/raftstore/peer_msg_handler.go:138" };
@@ -38,7 +39,7 @@ const isInside = (page, peer) => page.getByRole("heading", { name: `Inside peer 
 const phases = (page, which = "") => page.locator(`.recorded-phases ${which} b`).allTextContents();
 const diskHas = (page, text) => page.locator(".inside-disk").getByText(text).waitFor();
 
-for (const [width, height, touch] of [[1280, 600, false], [390, 664, true]]) {
+for (const [width, height, touch] of variants([[1280, 600, false], [390, 664, true]])) {
   test(`a finding opens inside its peer, with the wrong phase marked, at ${width} px`, async (t) => {
     const page = await opened(t, raftstore([SEND, PERSIST, { is: "advance" }]), { viewport: { width, height }, hasTouch: touch });
     await isInside(page, 5);

@@ -10,6 +10,7 @@ import { layoutFaults } from "./lib/layout.mjs";
 import { QUIET, selectPeer, tool } from "./lib/page.mjs";
 import { QUERY, clusters, manage, press } from "./lib/saved.mjs";
 import { serve } from "./lib/server.mjs";
+import { variants } from "./lib/variants.mjs";
 import { CLIPBOARD, REAL_PAIRS, breakDatabase, fill, latest, paste, prompt, putLines, row, stored, user, users } from "./lib/store.mjs";
 import { drawn } from "./lib/views.mjs";
 
@@ -50,7 +51,7 @@ async function byKeyboard(locator) {
   assert.fail(`Tab does not reach ${locator}`);
 }
 
-for (const [how, use, device] of [["by keyboard", byKeyboard, {}], ["on a phone", (it) => it.tap(), PHONE]]) {
+for (const [how, use, device] of variants([["by keyboard", byKeyboard, {}], ["on a phone", (it) => it.tap(), PHONE]])) {
   test(`a thousand keys are pasted, edited across a partition and reloaded, ${how}`, async (t) => {
     const { browser, page } = await start(t, "?speed=4", { ...device, bypassCSP: true });
     await installAxe(page);
@@ -232,7 +233,7 @@ for (const [fault, text] of [["quota", "put a 1"], ["abort", putLines(users(50))
   });
 }
 
-for (const device of [{ locale: "zh-CN" }, { ...PHONE, locale: "en" }]) {
+for (const device of variants([{ locale: "zh-CN" }, { ...PHONE, locale: "en" }])) {
   test(`real names fit at each step of a write, in the picture and inside a peer: ${device.locale}`, async (t) => {
     const page = await open(await launch(t, device), await serve(t), "?paused=1");
     await page.evaluate(() => window.raft.step(400));

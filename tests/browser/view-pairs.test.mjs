@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { launch } from "./lib/browser.mjs";
 import { assertSound, open } from "./lib/cluster.mjs";
 import { serve } from "./lib/server.mjs";
+import { variants } from "./lib/variants.mjs";
 import { drawn } from "./lib/views.mjs";
 
 const TOOLS = ["Store", "Faults", "History", "Events", "Charts", "Invariants", "Lessons", "Puzzles", "Your lab"];
@@ -85,7 +86,7 @@ function needed(first, second, isPhone) {
   return TOOLS.includes(front) ? [".tool-head"] : [];
 }
 
-for (const [width, height, isPhone] of [[1280, 600, false], [375, 667, true]]) {
+for (const [width, height, isPhone] of variants([[1280, 600, false], [375, 667, true]])) {
   test(`no two views cover each other at ${width} × ${height}`, async (t) => {
     const browser = await launch(t, { viewport: { width, height }, hasTouch: isPhone, isMobile: isPhone });
     const page = await open(browser, await serve(t), "?seed=7&paused=1");

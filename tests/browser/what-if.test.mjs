@@ -11,6 +11,7 @@ import { layoutFaults } from "./lib/layout.mjs";
 import { button, narrates, press } from "./lib/lessons.mjs";
 import { download } from "./lib/recordings.mjs";
 import { serve } from "./lib/server.mjs";
+import { variants } from "./lib/variants.mjs";
 
 const link = (logs) => `#logs=${encodeURIComponent(logs.replaceAll("/", "\n"))}`;
 const says = (page, text) => page.locator(".question-cards").filter({ hasText: text }).waitFor();
@@ -143,7 +144,7 @@ test("the text survives a search that cannot be loaded", async (t) => {
   await says(page, "Entries 1 and 2 of peer 1");
 });
 
-for (const [width, height, colorScheme, locale] of [[1280, 600, "light", "en"], [375, 667, "dark", "zh-CN"]]) {
+for (const [width, height, colorScheme, locale] of variants([[1280, 600, "light", "en"], [375, 667, "dark", "zh-CN"]])) {
   test(`all of Figure 7 is in reach at ${width} × ${height}, ${colorScheme}, ${locale}`, async (t) => {
     const touch = width < 900;
     const browser = await launch(t, { viewport: { width, height }, colorScheme, locale, hasTouch: touch, isMobile: touch, bypassCSP: true });

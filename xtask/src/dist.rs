@@ -24,7 +24,7 @@ pub(crate) fn dist(project: &Project) -> Result<()> {
     sizes(project)
 }
 
-/// Prints the size of every file of the built page, and compares the download size with its limit.
+/// Prints the size of each file that the page needs to start, and compares their sum with its limit.
 ///
 /// # Errors
 /// There is no page, node is missing, or the page is far too large.

@@ -13,7 +13,7 @@ use std::process::{Command, Stdio};
 use anyhow::{Result, ensure};
 
 use crate::project::Project;
-use crate::{raft_rs, sh};
+use crate::sh;
 
 /// What precedes the name of the step in the reason of an ignored test.
 pub(crate) const RUN_BY: &str = ": cargo xtask test ";
@@ -24,7 +24,7 @@ const NAMES_A_COMMAND: usize = if cfg!(windows) { 150 } else { usize::MAX };
 /// `cargo <subcommand>` for the optimised build.
 pub(crate) fn cargo(project: &Project, subcommand: &str) -> Command {
     let mut cargo = project.cargo();
-    cargo.args([subcommand, "--workspace", "--profile", "dev"]).args(raft_rs::features());
+    cargo.args([subcommand, "--workspace", "--profile", "dev"]);
     cargo
 }
 

@@ -91,7 +91,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     #[cfg(unix)]
     fn a_cause_can_be_fixed_after_a_check_that_was_interrupted_when_it_was_printed() {
         use std::io::{BufRead as _, BufReader};
@@ -118,7 +118,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn the_last_screen_names_the_situation_of_a_cause_and_the_scenarios_that_were_not_reached() {
         let text = lab(&[COMMITS_OLD_TERM]).run(&format!("{FIND} --count 1"), 1);
         assert_has(assert_last_screen_fits(&text), &["no course test ran; found in old-entries"]);
@@ -157,7 +157,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_cause_that_its_own_seed_no_longer_shows_is_still_there() {
         let folder = lab(&[]);
         let write = |condition: &str| {
@@ -186,7 +186,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_test_that_is_endless_under_the_race_detector_is_stopped_and_its_race_still_counts() {
         let folder = lab(&[]);
         let write = |name: &str, tag: &str, body: &str| {
@@ -206,7 +206,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_lab_with_a_process_for_each_peer_is_checked_for_races() {
         let folder = lab(&[]);
         reshape_for(2026, &folder.file("src/raft"));
@@ -267,7 +267,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_lab_that_hangs_costs_only_its_row() {
         let folder =
             lab(&[("raft.go", "func Make(", "func init() { time.Sleep(time.Hour) }\nfunc Make(")]);

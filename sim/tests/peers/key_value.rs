@@ -110,7 +110,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn the_report_quotes_the_server_and_says_whose_fault_it_is() {
         let folder = Folder::new();
         copy_lab("mit", Some("kvraft/local-read"), folder.0.path());
@@ -129,7 +129,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_service_with_versions_is_judged_and_must_say_maybe() {
         let folder = Folder::new();
         reshape_for(2025, &copy_lab("mit", None, folder.0.path()));
@@ -143,7 +143,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_clerk_with_a_deadline_of_its_own_is_not_accused() {
         let folder = Folder::new();
         copy_lab("mit", None, folder.0.path());

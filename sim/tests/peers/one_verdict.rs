@@ -146,7 +146,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn check_runs_each_scenario_and_test_of_the_parts_that_are_written() {
         let folder = lab(&[("raft.go", "rf.persister.Save(buffer.Bytes(), rf.snapshot)", "")]);
         let result = folder.result("check src/raft --time 1ms", 0);

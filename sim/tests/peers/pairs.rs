@@ -53,7 +53,7 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_panic_in_the_recovery_is_not_fixed_by_an_earlier_violation() {
         let folder = Folder::new();
         let source = copy_lab("mit", None, folder.0.path()).join("raft.go");
@@ -72,7 +72,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_lost_term_does_not_hide_a_stall_in_the_recovery() {
         let folder = Folder::new();
         let raft = copy_lab("mit", None, folder.0.path());
@@ -100,7 +100,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_follower_that_stores_nothing_is_one_cause() {
         let folder = Folder::new();
         let raft = copy_lab("mit", None, folder.0.path());

@@ -15,7 +15,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn an_entry_that_is_applied_twice_has_the_line_of_each_send() {
         let send = "rf.applyCh <- message";
         let run = run("late-append", ("raft.go", send, &format!("{send}\n{send}")));
@@ -28,7 +28,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn an_endless_loop_is_named_after_its_function_and_not_after_one_that_it_calls() {
         let spins = "for rf.hasEntry(0, 0) { rf.persist(); rf.persist()\nrf.persist() }";
         let run = run("quiet", ("replication.go", "reply.Success = true", spins));

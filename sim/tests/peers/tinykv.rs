@@ -62,7 +62,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn the_methods_of_3a_may_have_other_results() {
         let student = Student::new("tinykv", None);
         student.replace(
@@ -107,7 +107,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn each_mistake_with_transfers_leads_to_its_function() {
         assert_found(&[
             ("transfer-ignored", "transfer", &["MsgTransferLeader", "handles MsgTimeoutNow"]),
@@ -118,7 +118,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn each_mistake_with_members_leads_to_its_function() {
         assert_found(&[
             ("change-loses-type", "remove-follower", &["EntryType"]),
@@ -140,7 +140,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn random_runs_transfer_and_remove_only_if_that_is_written() {
         let student = Student::new("tinykv", None);
         let transfers = "TimeoutNow message";
@@ -158,7 +158,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn changed_fields_of_the_skeleton_are_found_or_can_be_named() {
         let student = Student::new("tinykv", None);
         student.replace_everywhere(".Prs", ".Prs.all");
@@ -199,7 +199,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_leader_that_campaigns_is_named_with_its_line() {
         let student = Student::new("tinykv", None);
         let new = "None, 0; r.State = StateFollower; r.campaign()";
@@ -222,7 +222,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_leader_that_lowers_its_commit_index_gets_advice_for_a_leader() {
         let student = Student::new("tinykv", None);
         let new = "r.RaftLog.committed = r.RaftLog.snapshotIndex //";
@@ -234,7 +234,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn endless_refusals_are_shown_with_the_lines_of_both_sides() {
         let student = Student::new("tinykv", None);
         let new = "if m.Reject { r.sendAppend(m.From); return }; if next := max";

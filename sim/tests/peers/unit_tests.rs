@@ -77,7 +77,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_failed_test_is_printed_before_a_worse_cause_and_stays_on_the_last_screen() {
         let votes_twice =
             ("election.go", "r.Vote == None || r.Vote == m.From", "r.State == StateFollower");

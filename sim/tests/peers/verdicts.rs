@@ -84,7 +84,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn lost_bytes_of_a_snapshot_are_named_as_such() {
         let unloaded = ("raft.go", "rf.snapshot = persister.ReadSnapshot()", "");
         assert_finds(
@@ -103,7 +103,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_busy_service_shows_a_deadlock_and_a_lost_signal() {
         let locked = (
             "raft.go",
@@ -126,7 +126,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_leader_that_campaigns_and_one_that_resends_at_once_are_explained() {
         let campaigns = ("raft.go", "case rf.role != Leader && !now", "case !now");
         let keeps_timer = ("replication.go", "at once.\n\trf.resetElectionTimer()", "at once.");
@@ -175,7 +175,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_loop_with_its_head_on_several_lines_keeps_the_quotes() {
         let head = "for rf.me = rf.me + 0;\nfalse;\nrf.me++ {\n}\nrf.currentTerm++";
         let edits = [
@@ -187,7 +187,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn no_error_of_the_compiler_points_into_our_files() {
         let text = lab(&[("raft.go", "type Raft struct {", "var recMark int\ntype Raft struct {")])
             .text(&["src/raft"], 2);

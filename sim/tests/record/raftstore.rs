@@ -119,7 +119,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_raft_must_know_its_first_members_but_may_fill_prs_late() {
         let student = Student::with_raftstore(None, None);
         let all = "append(members.Nodes, c.peers...)";
@@ -135,7 +135,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn replicas_are_not_compared_by_an_applied_index_that_never_advances() {
         let student = Student::with_raftstore(None, None);
         student.replace(APPLY, "AppliedIndex = entry.Index", "AppliedIndex = 5");
@@ -143,7 +143,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn what_an_earlier_save_has_lost_is_not_blamed_on_the_order_of_calls() {
         for mistake in ["empty-hard-state-saved", "entries-not-written"] {
             let student = Student::with_raftstore(None, Some(mistake));
@@ -164,7 +164,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_log_that_is_mostly_on_disk_is_recorded_like_one_in_memory() {
         let student = Student::with_raftstore(None, None);
         let tests = "../kv/test_raftstore/long_test.go";
@@ -187,7 +187,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_batch_needs_a_reset_before_its_second_write() {
         let student = Student::with_raftstore(None, None);
         let put = "request.Put.Value)";
@@ -221,7 +221,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_finding_points_to_its_phase_in_the_order_of_the_students_calls() {
         for (mistake, test, order, call) in WRONG_PHASES {
             let student = Student::with_raftstore(None, Some(mistake));
@@ -263,7 +263,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_panic_is_shown_in_its_region_with_its_line() {
         let student = Student::with_raftstore(None, None);
         let put = "case request.Put != nil:";
@@ -273,7 +273,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn the_removal_of_the_leader_of_two_is_run_whatever_the_guard_looks_like() {
         let proposal = "\tcase admin != nil && admin.ChangePeer != nil:";
         for (count, code) in [("len(d.peerCache)-1", 1), ("len(d.Region().Peers)", 0)] {
@@ -300,7 +300,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn advice_on_a_forgotten_vote_names_both_sides() {
         let student = Student::with_raftstore(None, None);
         student.replace("raft.go", "Vote: saved.Vote,", "");
@@ -318,7 +318,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn check_finds_a_data_race_of_the_student_but_not_of_the_skeleton() {
         let student = Student::with_raftstore(None, None);
         let ticker = "package raftstore\ntype ticker struct{ tick int }\nvar shared ticker\n\

@@ -33,7 +33,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_changed_skeleton_is_read_or_gets_the_line_to_write() {
         let student = Student::new("tinykv", None);
         student.replace_everywhere(".Prs", ".Prs.all");

@@ -291,7 +291,6 @@ mod tests {
     use super::*;
 
     #[test]
-    #[ignore = "needs raft-rs: cargo xtask test interop"]
     fn the_splits_are_all_mixes_of_three_and_of_five_nodes() {
         let splits = Split::all();
         assert_eq!(splits.len(), 6 + 30);
@@ -302,7 +301,6 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "needs raft-rs: cargo xtask test interop"]
     fn a_seed_always_draws_the_same_plan() {
         let plan = || format!("{:?}", Plan::of(7, &RuleBook::default()));
         assert_eq!(plan(), plan());

@@ -36,7 +36,8 @@ pub(super) fn imports(project: &Project) -> Result<Outcome> {
 
 pub(super) fn clippy(project: &Project) -> Result<Outcome> {
     rust::ensure_component(project, "clippy", "clippy")?;
-    sh::run(optimised::cargo(project, "clippy").args(["--all-targets", "--", "-D", "warnings"]))?;
+    let mut cargo = optimised::cargo(project, "clippy");
+    sh::run(cargo.args(raft_rs::features()).args(["--all-targets", "--", "-D", "warnings"]))?;
     Ok(passed_with_raft_rs())
 }
 
@@ -91,16 +92,6 @@ pub(super) fn without_releases(project: &Project) -> Option<String> {
 pub(super) fn labs(project: &Project) -> Result<Outcome> {
     labs::lint(project)?;
     labs::test(project, "labs").map(|()| Outcome::Passed)
-}
-
-/// `cargo test` has not built these tests, as raft-rs is off by default.
-pub(super) fn interop(project: &Project) -> Result<Outcome> {
-    if !raft_rs::builds() {
-        return Ok(Outcome::left_out(raft_rs::MISSING));
-    }
-    sh::run(optimised::cargo(project, "test").args(["--test", "interop"]))?;
-    optimised::run_ignored(project, "interop", |_| Ok(()))?;
-    passes(built_program(project, "raft-interop")?.args(["--seeds", "500"]))
 }
 
 pub(super) fn sweep(project: &Project) -> Result<Outcome> {

@@ -33,6 +33,7 @@ pub(super) fn engines(project: &Project) -> Result<Outcome> {
 }
 
 pub(super) fn e2e(project: &Project) -> Result<Outcome> {
+    sh::run(built_page::script(project, "variants")?.env("ALL_VARIANTS", "1"))?;
     passes(&mut built_page::script(project, "nightly")?)
 }
 
@@ -93,6 +94,13 @@ fn with_more_seeds(project: &Project, targets: &[&str]) -> Command {
     cargo
 }
 
+pub(super) fn fuzz(project: &Project) -> Result<Outcome> {
+    let mut cargo = project.cargo();
+    cargo.args(["check", "--locked", "--manifest-path", "fuzz/Cargo.toml", "--target-dir"]);
+    // Nothing is linked, so this spares the build of libFuzzer, and its C++ compiler.
+    passes(cargo.arg(project.target_dir()).env("CUSTOM_LIBFUZZER_PATH", "unused/libfuzzer.a"))
+}
+
 pub(super) fn core(project: &Project) -> Result<Outcome> {
     passes(&mut with_more_seeds(project, &["--test", "library", "--test", "examples"]))
 }
@@ -146,6 +154,10 @@ pub(super) fn nodes(project: &Project) -> Result<Outcome> {
     Ok(Outcome::Passed)
 }
 
+pub(super) fn lab_variants(project: &Project) -> Result<Outcome> {
+    labs::test(project, "lab-variants").map(|()| Outcome::Passed)
+}
+
 pub(super) fn labs(project: &Project) -> Result<Outcome> {
     labs::test_with_all_versions(project, "long-labs")?;
     Ok(match labs::go_of_2022() {
@@ -167,6 +179,21 @@ pub(super) fn platforms(project: &Project) -> Result<Outcome> {
     }
 }
 
+/// No other step builds these tests, as raft-rs is off by default.
+pub(super) fn short_interop(project: &Project) -> Result<Outcome> {
+    if !raft_rs::builds() {
+        return Ok(Outcome::left_out(raft_rs::MISSING));
+    }
+    sh::run(interop_tests(project).arg("--tests"))?;
+    interop::interop(project, &["--seeds", "500"].map(str::to_owned)).map(|()| Outcome::Passed)
+}
+
+fn interop_tests(project: &Project) -> Command {
+    let mut cargo = project.cargo();
+    cargo.args(["test", "--profile", "interop", "-p", "raft-interop", "--features", "raft-rs"]);
+    cargo
+}
+
 pub(super) fn interop(project: &Project) -> Result<Outcome> {
     if !raft_rs::builds() {
         return Ok(Outcome::left_out(raft_rs::MISSING));
@@ -174,9 +201,7 @@ pub(super) fn interop(project: &Project) -> Result<Outcome> {
     let args = ["--seeds", "30000"].map(str::to_owned);
     interop::interop(project, &args)?;
     // These break a rule that only one seed in thousands needs.
-    let mut cargo = project.cargo();
-    cargo.args(["test", "--profile", "interop", "-p", "raft-interop", "--test", "interop"]);
-    passes(cargo.args(["--features", "raft-rs", "checkers::", "--", "--ignored"]))
+    passes(interop_tests(project).args(["--test", "interop", "checkers::", "--", "--ignored"]))
 }
 
 pub(super) fn releases(project: &Project) -> Result<Outcome> {

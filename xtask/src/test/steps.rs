@@ -34,17 +34,17 @@ pub(super) struct Step {
 
 /// Builds the page for the steps that test it.
 pub(super) const PAGE: &str = "page";
-/// These have tests with timeouts, so [`PAGE`] does not build beside them.
-pub(super) const ALONE: [&str; 2] = ["native", "slow"];
+/// [`PAGE`] does not build beside these first steps, because some of their tests have timeouts.
+pub(super) const ALONE: [&str; 4] = ["fmt", "imports", "native", "slow"];
 
-/// All steps in the order in which they run. The native tests come first: they say the most about a
-/// change, and later steps reuse their builds.
+/// All steps in the order in which they run. The two that take seconds come first. The native tests
+/// follow: they say the most about a change, and later steps reuse their builds.
 #[rustfmt::skip]
 pub(super) const STEPS: &[Step] = &[
-    step("native", "cargo test --workspace", checks::native),
-    step("slow", "run the slow tests (optimised), tests that need Python, and the examples", checks::slow).needs(&[&PYTHON]),
     step("fmt", "check formatting", checks::fmt),
     step("imports", "check the import order of each crate's modules", checks::imports),
+    step("native", "cargo test --workspace", checks::native),
+    step("slow", "run the slow tests (optimised), tests that need Python, and the examples", checks::slow).needs(&[&PYTHON]),
     step("clippy", "run clippy for the native target", checks::clippy),
     step("clippy-wasm", "run clippy for the wasm target", checks::clippy_wasm),
     step("scripts", "lint and type-check new JavaScript, TypeScript and Python", checks::scripts).needs(&[&GIT, &NODE, &PIP]),
@@ -52,7 +52,6 @@ pub(super) const STEPS: &[Step] = &[
     step("no-std", "build the core for wasm (with no imports) and for bare metal", checks::no_std),
     step("api", "check the public API against the listings and the latest release", checks::api).needs(&[&GIT]),
     step("labs", "lint the Go sources; record and test Go implementations of Raft", checks::labs).needs(FOR_GO),
-    step("interop", "check all invariants on 500 clusters mixed with raft-rs nodes", checks::interop),
     step("sweep", "check all invariants on 5,000 clusters, covering every fault type", checks::sweep),
     step("node", "check linearizability of real servers under kills, pauses and partitions", checks::real_nodes),
     step("wasm", "run the browser tests in headless Chromium", checks::wasm).in_browser().needs(&[&BROWSER]),
@@ -65,6 +64,7 @@ pub(super) const STEPS: &[Step] = &[
     long("long-readme", "check that both serve commands follow edits, and that cargo run --example tcp works", long::readme).in_browser().needs(FOR_FLOWS),
     long("deny", "audit dependency licences, sources and advisories", long::deny),
     long("long-api", "check the public API against every release; run cargo-semver-checks", long::api).needs(&[&GIT]),
+    long("fuzz", "check that the targets for libFuzzer compile", long::fuzz),
     long("long-core", "run the core's MIT, fuzz and replay tests with more seeds", long::core),
     long("long-core-mutants", "check that the core's quick tests catch every unlisted mutant", long::core_mutants).needs(&[&GIT]),
     long("long-native", "run TinyKV, kill and power-loss tests with more seeds; full-size and blind bug tests", long::native),
@@ -72,9 +72,11 @@ pub(super) const STEPS: &[Step] = &[
     long("long-solutions", "test the correct JavaScript solutions with more seeds", long::solutions),
     long("long-stages", "check that each mutant of two JavaScript Rafts fails a stage or is listed as correct", long::stages),
     long("long-node", "test real servers (100,000 requests, rolling upgrades) and 20,000 simulated clusters", long::nodes),
+    long("lab-variants", "run the further variants of the tests that need Go", long::lab_variants).needs(FOR_GO),
     long("long-labs", "check that classic bugs in Go Rafts are found and runs reproduce on three Go versions and older ones", long::labs).needs(FOR_GO),
     long("long-mutants", "check that every unlisted mutant of a Go Raft and its service is caught", long::mutants).needs(FOR_GO),
     long("long-platforms", "compile Rust and Go for macOS and Windows; reproduce a stress seed on arm64", long::platforms).needs(&[&PIP, &QEMU]),
+    long("interop", "check all invariants on 500 clusters mixed with raft-rs nodes", long::short_interop),
     long("long-interop", "run 30,000 clusters mixed with raft-rs nodes", long::interop),
     long("long-releases", "check the core for regressions against releases, also in mixed clusters", long::releases).needs(&[&GIT]),
     long("long-sweep", "test 100,000 clusters under faults, the bug zoo, and release build digests", long::sweep),
@@ -87,13 +89,13 @@ pub(super) const PARTS: &[(&str, &[&str])] = &[
         "form",
         &["native", "fmt", "imports", "clippy", "clippy-wasm", "docs", "no-std", "api", "wasm"],
     ),
-    ("tests", &["slow", "scripts", "labs", "interop", "sweep", "node"]),
+    ("tests", &["slow", "scripts", "labs", "lab-variants", "sweep", "node"]),
     ("page", &[PAGE, "size", "e2e", "engines"]),
     ("flows", &[PAGE, "long-e2e"]),
     ("install", &[PAGE, "long-install"]),
     ("readme", &["long-readme", "deny"]),
     ("api", &["long-api"]),
-    ("core", &["long-core", "long-interop", "long-releases"]),
+    ("core", &["fuzz", "long-core", "interop", "long-interop", "long-releases"]),
     ("core-mutants", &["long-core-mutants"]),
     ("store", &["long-native"]),
     ("captions", &["long-captions"]),

@@ -23,7 +23,7 @@ fn without_names_the_steps_of_ci_run_and_names_keep_the_order() {
     let ordinary = selected(&options("")).unwrap();
     assert!(ordinary.len() < STEPS.len() && ordinary.iter().all(|step| !step.on_request));
     assert_eq!(names("clippy fmt"), ["fmt", "clippy"]);
-    assert_eq!(names("--skip native"), names("")[1..]);
+    assert_eq!(names("--skip fmt --skip imports --skip native"), names("")[3..]);
     assert_eq!(names("--part flows"), ["page", "long-e2e"]);
 }
 
@@ -87,7 +87,7 @@ fn each_ignored_test_names_a_step_that_runs_it() {
         "slow",
         "scripts",
         "labs",
-        "interop",
+        "lab-variants",
         "node",
         "long-node",
         "long-stages",
@@ -118,4 +118,20 @@ fn each_ignored_test_names_a_step_that_runs_it() {
         }
     }
     assert!(count > 300, "{count}");
+}
+
+#[test]
+fn each_browser_test_with_variants_is_run_with_all_of_them() {
+    let folder = Project::find().unwrap().root.join("tests/browser");
+    let scripts = fs::read_to_string(folder.join("package.json")).unwrap();
+    let script = scripts.lines().find(|line| line.contains("\"variants\":")).unwrap();
+    for file in fs::read_dir(folder).unwrap().map(Result::unwrap) {
+        let name = file.file_name().into_string().unwrap();
+        let text = fs::read_to_string(file.path()).unwrap_or_default();
+        assert_eq!(
+            text.contains("lib/variants.mjs"),
+            script.contains(&format!(" {name}")),
+            "{name}"
+        );
+    }
 }

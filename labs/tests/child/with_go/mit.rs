@@ -60,7 +60,7 @@ fn a_raft_that_prints_and_seeds_by_the_clock_repeats_its_run() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn a_raft_that_leaves_its_order_to_a_map_and_a_select_repeats_its_run() {
     let student = Student::new("mit", None);
     let by_chance = "ready := make(chan bool); close(ready)
@@ -74,7 +74,7 @@ fn a_raft_that_leaves_its_order_to_a_map_and_a_select_repeats_its_run() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn a_lock_held_over_a_call_and_a_strict_comparison_after_a_sleep_work() {
     let student = Student::new("mit", None);
     let call =
@@ -128,7 +128,7 @@ fn panics_deadlocks_and_loops_are_named_with_file_and_line() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn a_lab_of_2017_has_no_module_and_another_apply_message() {
     let student = Student::new("mit", None);
     student.remove("../go.mod");
@@ -149,7 +149,7 @@ fn a_lab_of_2017_has_no_module_and_another_apply_message() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn a_lab_of_2021_has_an_old_go_line_and_installs_snapshots_on_request() {
     let student = Student::new("mit", None);
     student.replace("../go.mod", "1.21", "1.15");

@@ -65,7 +65,7 @@ fn each_part_of_6824_is_found_with_its_reason_and_its_tests() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn the_testers_proxy_is_no_clerk_and_rsm_is_a_part_of_its_own() {
     let mut student = Student::new("mit", None);
     student.raft = reshape_for(2025, &student.raft);
@@ -80,7 +80,7 @@ fn the_testers_proxy_is_no_clerk_and_rsm_is_a_part_of_its_own() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn the_halves_of_3b_are_told_apart() {
     let student = Student::new("tinykv", None);
     student

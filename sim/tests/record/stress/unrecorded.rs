@@ -97,7 +97,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_sharded_lab_from_before_modules_runs_on_its_raft() {
         let student = Student::new("mit", None);
         fs::rename(student.raft.join("../kvraft"), student.raft.join("../shardkv")).unwrap();
@@ -111,7 +111,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test labs"]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_sharded_lab_of_2026_gets_the_daemons_of_the_packages_that_it_imports() {
         let student = Student::with_shards_of_2026();
         for (flags, is_virtual) in [("-count 2", true), ("-count 1 --real-time", false)] {

@@ -139,7 +139,7 @@ func TestAppends(t *testing.T) {
 "#;
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn a_gap_in_a_key_value_service_is_found() {
     let student = Student::new("mit", None);
     student.write("../kvraft/appends_test.go", APPENDS);
@@ -187,7 +187,7 @@ fn peers_that_all_campaign_at_once_get_no_false_alarm() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn an_unknown_lab_runs_in_real_time_with_the_same_table() {
     let student = Student::new("mit", None);
     student.replace_everywhere("processReq", "carry");

@@ -67,7 +67,7 @@ fn the_offer_is_made_once_and_nothing_is_downloaded_without_a_yes() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn the_kept_go_gives_an_unknown_one_seeds_and_the_timers_of_its_go_test() {
     let student = Student::new("mit", None);
     student.write("tick_test.go", TICK);
@@ -91,7 +91,7 @@ fn the_kept_go_gives_an_unknown_one_seeds_and_the_timers_of_its_go_test() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn a_go_in_the_module_cache_gives_the_same_run() {
     let (student, root) = (Student::new("mit", None), real_root());
     let stress = || student.subcommand("stress", "-run Initial --seed 1");

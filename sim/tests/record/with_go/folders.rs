@@ -7,7 +7,7 @@ const FAILING: &str = r#"import "testing"
 func TestCounter(t *testing.T) { t.Fatal("the counter does not rise") }"#;
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn the_folder_rsm_runs_its_own_tests_even_without_a_clerk() {
     let student = Student::new("mit", None);
     student.write("../kvraft/client.go", "package kvraft");

@@ -63,7 +63,7 @@ fn exits_skips_logs_races_and_flags_mean_what_they_mean_to_go() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn the_panic_of_a_peer_in_its_own_process_is_its_crash() {
     let student = student();
     student.replace("election.go", "rf.currentTerm++", "rf.log[7].Term++");
@@ -101,7 +101,7 @@ fn a_lock_that_goes_to_another_package_is_named_as_a_limit() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn an_error_of_the_compiler_has_the_students_path_whatever_the_temporary_folder() {
     let student = Student::new("mit", None);
     student.replace("raft.go", "rf.lastApplied++", "rf.misspelt++");

@@ -70,7 +70,7 @@ fn a_panic_and_a_timeout_end_their_own_recordings_only() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn a_lab_from_before_modules_with_other_names_and_windows_line_ends_is_recorded() {
     let student = Student::new("mit", None);
     student.remove("../go.mod");
@@ -93,7 +93,7 @@ fn a_lab_from_before_modules_with_other_names_and_windows_line_ends_is_recorded(
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn a_commit_index_that_counts_from_the_snapshot_and_from_1_raises_no_alarm() {
     let student = Student::new("mit", None);
     student.replace_everywhere("commitIndex", "agreed");
@@ -107,7 +107,7 @@ fn a_commit_index_that_counts_from_the_snapshot_and_from_1_raises_no_alarm() {
 }
 
 #[test]
-#[ignore = "needs Go: cargo xtask test labs"]
+#[ignore = "needs Go: cargo xtask test lab-variants"]
 fn an_offset_of_any_name_is_found_and_a_hidden_one_is_asked_for() {
     let student = Student::new("mit", None);
     student.replace_everywhere("lastIncludedIndex", "x");
