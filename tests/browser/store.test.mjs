@@ -255,7 +255,8 @@ for (const device of variants([{ locale: "zh-CN" }, { ...PHONE, locale: "en" }])
 }
 
 test("keys of 256 bytes survive a snapshot, a link, a reload and an export", async (t) => {
-  const { browser, page } = await start(t);
+  // The cluster of a first visit compacts its log after 20 entries.
+  const { browser, page } = await start(t, "?speed=4");
   const pairs = [[`${"/path".repeat(51)}a`, "1"], [`${"键".repeat(85)}b`, "2"]];
   const holdsAll = (page) => Promise.all(pairs.map((pair) => holds(page, pair)));
   const down = ((await leader(page)) % 5) + 1;
@@ -289,6 +290,7 @@ test("paths can be told apart, and unsent text outlives the filter and the tool"
   assert.equal(looks.size, keys.length);
 
   const editor = page.getByRole("textbox", { name: "Value" });
+  const shows = async (field, text) => page.waitForFunction(([it, text]) => it.value === text, [await field.elementHandle(), text]);
   await prompt(page).fill("put half");
   await press(page, keys[0], { exact: true });
   await press(page, "Edit");
@@ -296,14 +298,16 @@ test("paths can be told apart, and unsent text outlives the filter and the tool"
   await page.getByRole("searchbox").fill("south");
   await editor.waitFor({ state: "detached" });
   await page.getByRole("searchbox").fill("");
-  assert.equal(await editor.inputValue(), "unsent");
+  await shows(editor, "unsent");
   await tool(page, "Faults");
   await selectPeer(page, 1);
   await tool(page, "Store");
   await press(page, keys[0], { exact: true });
-  assert.deepEqual([await editor.inputValue(), await prompt(page).inputValue()], ["unsent", "put half"]);
+  await shows(editor, "unsent");
+  await shows(prompt(page), "put half");
   await press(page, "Cancel");
   await press(page, "Edit");
+  await focused(editor);
   assert.equal(await editor.inputValue(), "1");
   await assertSound(page, browser);
 });

@@ -25,7 +25,7 @@ const LONG_VALUE_BYTES: usize = 1_024;
 /// In a narrow column, a key keeps this many bytes of its start in sight. The remaining room ends
 /// `KEY_DIFFERENCE` bytes after the place where the key differs from its neighbours.
 const KEY_START: usize = 12;
-const KEY_DIFFERENCE: usize = 8;
+const KEY_DIFFERENCE: usize = 6;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct KeyRowsProps {
@@ -90,9 +90,7 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
         });
     });
     let name = one_line(&line.key);
-    let shown = line.shared_bytes + KEY_DIFFERENCE;
-    let (front, end) = name.split_at(name.ceil_char_boundary(shown.max(KEY_START)));
-    let (start, middle) = front.split_at(front.floor_char_boundary(KEY_START));
+    let [start, middle, end] = key_parts(&name, line.shared_bytes);
     let marks =
         holdings.iter().zip(&view.peers).map(|(holding, (_, is_down))| mark(*holding, *is_down));
     let same = holdings.iter().filter(|it| **it == Holding::Same).count();
@@ -105,7 +103,7 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
                 >
                     { start }
                     if !middle.is_empty() { <span class="key-middle"><bdi dir="ltr">{ middle }</bdi></span> }
-                    if !end.is_empty() { <span class="key-end">{ end }</span> }
+                    if !end.is_empty() { <span class="key-end"><bdi dir="ltr">{ end }</bdi></span> }
                 </button>
             </th>
             <td translate="no">{ value(&line.row, lang) }</td>
@@ -115,6 +113,17 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
             </td>
         </tr>
     }
+}
+
+fn key_parts(name: &str, shared_bytes: usize) -> [&str; 3] {
+    // Other signs may join the one before them, as in Arabic or in an emoji.
+    let stands_alone = |sign: char| sign.is_ascii_graphic() || ('一'..='鿿').contains(&sign);
+    let mut cuts = name.match_indices(stands_alone).map(|(at, _)| at);
+    let early = cuts.clone().chain([name.len()]).take_while(|at| *at <= KEY_START);
+    let first = early.last().unwrap_or(0);
+    let second = cuts.find(|at| *at >= first.max(shared_bytes + KEY_DIFFERENCE));
+    let (front, end) = name.split_at(second.unwrap_or(name.len()));
+    [&front[..first], &front[first..], end]
 }
 
 /// A write that is not applied yet is grey.

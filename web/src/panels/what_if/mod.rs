@@ -122,7 +122,7 @@ fn text_box(panel: &PanelProps, view: &View, act: &Callback<Action>) -> Html {
             <p role="alert">{ &view.error }</p>
             if !view.choices.is_empty() {
                 <div class="text-choices" role="group">
-                    { for view.choices.iter().map(|(choice, label)| button("soft", label, sends(act, choice.clone()))) }
+                    { for view.choices.iter().map(|(choice, label)| button("main", label, sends(act, choice.clone()))) }
                 </div>
             }
             <div class="buttons">
