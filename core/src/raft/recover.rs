@@ -23,8 +23,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         });
         self.recover_commit(hard_state.commit)?;
         self.recover_applied(config.applied)?;
-        self.commit_earlier_changes()?;
-        self.start_with_members(&stored, &given)?;
+        let last_change = self.commit_earlier_changes()?;
+        self.start_with_members(&stored, &given, last_change)?;
         if stored != ConfState::default() && !given.voters.is_empty() {
             self.trace_ignored_peers(given.voters, &stored);
         }
@@ -62,8 +62,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Commits the membership changes that a later change in the log proves to be committed.
     /// Without `validate_conf_changes` a leader also appends a change behind an uncommitted one, so
-    /// only the changes that it has marked are proofs.
-    fn commit_earlier_changes(&mut self) -> Result<()> {
+    /// only the changes that it has marked are proofs. Returns the index of the last change after
+    /// the stored commit index, or 0.
+    fn commit_earlier_changes(&mut self) -> Result<u64> {
         let committed = self.log.committed();
         let (mut previous, mut earlier_change) = (0, 0);
         for change in self.changes_in(committed + 1..self.log.last_index() + 1) {
@@ -74,7 +75,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             previous = change.index;
         }
         self.log.commit_to((self.rules.commit_at_start)(committed, earlier_change));
-        Ok(())
+        Ok(previous)
     }
 
     /// Becomes a follower in the stored term, or in the term of the last entry if that is newer.

@@ -79,6 +79,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if let Some(progress) = self.tracker.get_mut(to) {
             progress.awaited_snapshot =
                 oldest.max(progress.requested_snapshot).max(progress.matched);
+            if !progress.is_learner {
+                self.end_replay_for_snapshot();
+            }
         }
     }
 

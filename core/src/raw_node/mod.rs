@@ -311,6 +311,10 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     ///
     /// It contains none, and both are safe, if [`Storage::earlier_members`] knows the members at
     /// [`Config::applied`], and either the storage has a `members_index` or no change was refused.
+    ///
+    /// It does not wait for a commit that needs an [awaited snapshot](Self::awaited_snapshots). If a
+    /// storage without an index has lost its latest commit index, that snapshot may contain the
+    /// next change. This is safe, because the change is committed.
     pub fn is_replaying(&self) -> bool {
         self.raft.is_replaying()
     }
@@ -319,7 +323,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// each with the index that the snapshot must reach. The leader sends it by itself.
     ///
     /// A new peer waits like this if the storage has neither a [snapshot](Storage::snapshot) nor
-    /// the first members. Any peer does if the snapshot is too old for it, or unusable.
+    /// the first members, or if these make it a voter although the log adds it. Any peer does if
+    /// the snapshot is too old for it, or unusable.
     pub fn awaited_snapshots(&self) -> impl Iterator<Item = (u64, u64)> {
         let members = (0..).map_while(|position| self.raft.tracker.at(position));
         let awaited = members.map(|(id, progress)| (id, progress.awaited_snapshot));

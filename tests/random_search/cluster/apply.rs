@@ -137,7 +137,9 @@ impl Peer {
         let Some(node) = self.node() else { return };
         let serves_new_peers =
             self.habits.stores_first_members && self.habits.liberty.is_some_and(passes_the_kit);
-        if node.awaited_snapshots().any(|(_, index)| index > 1 || !serves_new_peers) {
+        if !node.is_replaying()
+            && node.awaited_snapshots().any(|(_, index)| index > 1 || !serves_new_peers)
+        {
             self.compact(2);
         }
     }

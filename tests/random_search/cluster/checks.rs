@@ -27,6 +27,8 @@ pub(super) struct Checker {
     reads: BTreeMap<(Life, Vec<u8>), VecDeque<u64>>,
     /// The index of the first membership change that took effect.
     first_change: Option<u64>,
+    /// The indices at which an awaited snapshot may have the members of the next change.
+    before_contained_change: BTreeSet<u64>,
     /// The index of the last one, or 0.
     pub(super) last_change: u64,
     used_contexts: BTreeSet<(u64, Vec<u8>)>,
@@ -66,6 +68,11 @@ impl Checker {
         for mut members in out.first_members.iter().cloned() {
             members.voters.sort_unstable();
             assert_eq!(members, self.first_members, "wrong first members: {}", peer.describe());
+        }
+        if let Some(node) = peer.node().filter(|it| it.awaited_snapshots().next().is_some())
+            && !node.is_replaying()
+        {
+            self.before_contained_change.extend(node.raft().log().committed()..peer.replays_until);
         }
         let term = peer.node().map_or(u64::MAX, |node| node.raft().term());
         self.first_change = self.first_change.or(out.changes.first().copied());
@@ -168,7 +175,9 @@ impl Checker {
 
     /// Before the first change a peer may know no members. In a replay it may have later ones.
     fn knows_members_at(&self, peer: &Peer, index: u64) -> bool {
-        self.first_change.is_some_and(|first| first <= index) && peer.knows_members_at(index)
+        self.first_change.is_some_and(|first| first <= index)
+            && peer.knows_members_at(index)
+            && !self.before_contained_change.contains(&index)
     }
 
     /// After a replay the core must count the same members as its application.

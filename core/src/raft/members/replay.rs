@@ -40,11 +40,13 @@ pub(super) struct Replay {
 }
 
 impl<S: Storage, T: Tracer> Raft<S, T> {
-    /// Starts with the `stored` members, or with the `given` ones if there are none.
+    /// Starts with the `stored` members, or with the `given` ones if there are none. A crash can
+    /// lose the commit index, so they may contain the `last_change` beyond it.
     pub(in crate::raft) fn start_with_members(
         &mut self,
         stored: &ConfState,
         given: &ConfState,
+        last_change: u64,
     ) -> Result<()> {
         if *stored == ConfState::default() {
             self.starts_with_first_members = !given.voters.is_empty();
@@ -58,7 +60,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             self.log.commit_to(index);
         }
         self.restore_members(stored)?;
-        let up_to = index.unwrap_or(last);
+        let up_to = index.unwrap_or(last_change.max(self.log.committed()));
         if up_to == 0 {
             self.starts_with_first_members = true;
         } else if self.log.first_index() == Ok(1) {
@@ -88,6 +90,26 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.changes
             .replay()
             .is_some_and(|it| self.log.applied() < it.up_to.min(self.log.last_index()))
+    }
+
+    /// Ends the replay at the commit index, so that the application may take a snapshot for a voter
+    /// without which the rest may never commit.
+    ///
+    /// If the members already contain the one remaining change, it is committed, and their quorums
+    /// overlap those before it. It must fit them, because the voter will apply it to them again.
+    pub(in crate::raft) fn end_replay_for_snapshot(&mut self) {
+        self.with_replay(|raft, replay| {
+            let committed = raft.log.committed();
+            let mut rest = raft.decoded_changes_in(committed + 1..replay.up_to + 1);
+            let fits = |(_, change)| changed(raft.tracker.clone(), &change).is_some();
+            if raft.log.applied() == committed
+                && replay.unindexed.as_ref().is_some_and(|it| it.in_doubt.is_empty())
+                && rest.next().is_none_or(|found| found.is_ok_and(fits))
+                && rest.next().is_none()
+            {
+                replay.up_to = replay.up_to.min(committed);
+            }
+        });
     }
 
     /// Begins the replay with the first `batch` that has a change. A replay of several batches
