@@ -41,7 +41,8 @@ impl Peer {
             max_inflight_bytes: 16 << 20,
             ..Config::new(id)
         };
-        // This refuses a storage without members or data: a lost disk.
+        // This refuses a storage without members or data: a lost disk. A new peer of a running
+        // cluster calls `RawNode::join` instead, with an empty storage.
         let raft = RawNode::restart(&config, storage)?;
         let (reads, replies, failed_reads) = Default::default();
         Ok(Self { raft, text, applied, reads, replies, failed_reads })

@@ -12,6 +12,12 @@
 //!
 #![doc = concat!("```\n", include_str!("../../examples/minimal.rs"), "```")]
 //!
+//! Start the members of a new cluster with [`first_start`](RawNode::first_start), and a peer that has
+//! run before with [`restart`](RawNode::restart). A new peer of a running cluster needs
+//! [`join`](RawNode::join) and an empty storage. **Do not give it the current members**: it would
+//! apply old changes to them, and could elect itself. After each start, pass a fresh number to
+//! [`set_start_id`](RawNode::set_start_id), so that a follower's first read needs no new entry.
+//!
 //! The log grows until the application compacts it. It should regularly create a snapshot of the
 //! state machine at the applied index, and then compact the log up to this index.
 //! `examples/cluster.rs` is a cluster in a single process. The crate `raft-node` is a ready-made

@@ -8,7 +8,8 @@
 //!
 //! Wrong first members could make the new peer its own only voter, so a leader sends only those
 //! that it was told: by its own leader, by its storage, or by `Config::peers`. The stored members
-//! count only if they cannot contain a change.
+//! count only if they cannot contain a change. A storage may still state later members as the
+//! first ones, so no peer gets any in which it may owe its vote to a change in the log.
 //!
 //! The new peer hands them to its application in
 //! [`Ready::first_members`](crate::Ready::first_members). If the application does not store them, a
@@ -21,6 +22,7 @@ use alloc::vec::Vec;
 use crate::EntryId;
 use crate::error::Result;
 use crate::outcome::{Ignored, Outcome};
+use crate::proto::eraftpb::ConfChangeType::{AddNode, RemoveNode};
 use crate::proto::eraftpb::{ConfState, Entry, Message, MessageType, Snapshot, SnapshotMetadata};
 use crate::raft::Raft;
 use crate::storage::{self, Storage, may_contain, precede};
@@ -152,6 +154,24 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         precede(&given, &changes, &stored).then_some(given)
     }
 
+    /// Returns true if `id` is a voter of `first`, and a change in the log may be the reason. A peer
+    /// that the log begins by removing, or only demotes, was a voter from the start.
+    fn may_contain_addition(&self, first: &ConfState, id: u64) -> bool {
+        if !first.voters.contains(&id) && !first.voters_outgoing.contains(&id) {
+            return false;
+        }
+        // The members with which this leader started are older than its own entries.
+        let end =
+            if self.starts_with_first_members { self.first_own } else { self.log.last_index() + 1 };
+        let mut kinds = Vec::new();
+        for found in self.decoded_changes_in(1..end) {
+            let Ok((_, change)) = found else { return true };
+            let steps = change.changes.into_iter().filter(|step| step.node_id == id);
+            kinds.extend(steps.map(|step| step.change_type()));
+        }
+        kinds.first() != Some(&RemoveNode) && kinds.contains(&AddNode)
+    }
+
     /// Remembers the current members as the first members. It does so only once, and only if no
     /// membership change was applied before this peer started.
     pub(in crate::raft) fn note_first_members(&mut self) {
@@ -173,7 +193,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             return Ok(self.ignore(from, Ignored::SnapshotOnItsWay { to: from, index: sent }));
         }
         self.find_first_members();
-        let known = self.first_members().is_some();
+        let known = self.first_members().is_some_and(|it| !self.may_contain_addition(it, from));
         if let Some(progress) = self.tracker.get_mut(from) {
             progress.become_probe();
             progress.lacks_members = known;

@@ -3,7 +3,8 @@
 use bytes::Bytes;
 
 use super::*;
-use crate::eraftpb::ConfState;
+use crate::eraftpb::ConfChangeType::{self, AddLearnerNode, AddNode, RemoveNode};
+use crate::eraftpb::{ConfChangeSingle, ConfChangeV2, ConfState};
 use crate::error::{Error, StartError};
 use crate::{Event, Ignored, Outcome, ProgressState, describe};
 
@@ -157,5 +158,84 @@ fn a_leader_asks_for_a_snapshot_that_replaces_a_missing_or_an_unusable_one() {
         node.step(Message { term: 2, reject: true, ..ack(3, 2) }).unwrap();
         settle(&mut node);
         assert_eq!(Vec::from_iter(node.awaited_snapshots()), [(3, index)]);
+    }
+}
+
+fn change_of_peer(kind: ConfChangeType, node_id: u64) -> Entry {
+    let changes = [ConfChangeSingle { change_type: kind.into(), node_id }].into();
+    ConfChangeV2 { changes, ..ConfChangeV2::default() }.into()
+}
+
+/// A leader that has applied its log up to `applied`, and whose peer 3 has asked for the members.
+fn asked_leader(storage: MemStorage, applied: u64) -> RawNode<MemStorage, Vec<Event>> {
+    let config = Config { applied, validate_conf_changes: false, ..config(1, &[]) };
+    let mut node = RawNode::with_tracer(&config, storage, Vec::new()).unwrap();
+    node.campaign().unwrap();
+    for message in [vote_answer(2, 2, true), members_request(3)] {
+        settle(&mut node);
+        node.step(Message { term: 2, ..message }).unwrap();
+    }
+    settle(&mut node);
+    node
+}
+
+#[test]
+fn first_members_are_withheld_from_a_voter_that_the_log_may_have_added() {
+    let of = |kind| change_of_peer(kind, 3);
+    let unreadable = Entry { data: Bytes::from_static(&[0xff]), ..of(AddNode) };
+    for (changes, waits) in [
+        (&[of(AddNode)][..], true),
+        (&[of(AddLearnerNode), of(RemoveNode), of(AddNode)], true),
+        (&[unreadable], true),
+        (&[of(AddLearnerNode)], false),
+        (&[of(RemoveNode), of(AddNode)], false),
+        (&[change_of_peer(AddNode, 2)], false),
+    ] {
+        let mut storage = MemStorage::with_voters([1, 2, 3]);
+        storage.append(&append(0, changes, 0).entries).unwrap();
+        let node = asked_leader(storage, changes.len() as u64);
+        let has_warned = node.tracer().iter().any(|it| matches!(it, Event::SnapshotAwaited { .. }));
+        assert_eq!(
+            (node.awaited_snapshots().count() == 1, has_warned),
+            (waits, waits),
+            "{changes:?}"
+        );
+    }
+}
+
+#[test]
+fn a_leader_that_adds_a_first_voter_again_tells_it_only_members_from_its_first_start() {
+    for applied in [0, 1] {
+        let mut storage = MemStorage::with_voters([1, 2, 3]);
+        storage.append(&append(0, &[empty()], 0).entries).unwrap();
+        let mut node = asked_leader(storage, applied);
+        node.propose_conf_change(add(3)).unwrap();
+        node.step(Message { term: 2, ..members_request(3) }).unwrap();
+        settle(&mut node);
+        assert_eq!(node.awaited_snapshots().count() as u64, applied);
+    }
+}
+
+#[test]
+fn a_voter_that_awaits_a_snapshot_ends_a_replay_of_one_change_that_it_can_repeat() {
+    let (repeated, leave) = (|| change_of_peer(AddNode, 2), Entry::from(ConfChangeV2::default()));
+    for (role, uncommitted, replays) in [
+        (AddNode, &[repeated()][..], false),
+        (AddNode, &[repeated(), repeated()], true),
+        (AddNode, &[leave], true),
+        (AddLearnerNode, &[repeated()], true),
+        (AddLearnerNode, &[empty()], false),
+    ] {
+        let log = [&[empty(), change_of_peer(role, 3)], uncommitted].concat();
+        let mut storage = MemStorage::new();
+        storage.append(&append(0, &log, 0).entries).unwrap();
+        let (voters, learners) = (1..=3).partition(|&id| id < 3 || role == AddNode);
+        storage.set_conf_state(ConfState { voters, learners, ..ConfState::default() });
+        let node = asked_leader(storage, 2);
+        assert_eq!(
+            (node.awaited_snapshots().count(), node.is_replaying()),
+            (1, replays),
+            "{log:?}"
+        );
     }
 }
