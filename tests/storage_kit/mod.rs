@@ -1,5 +1,6 @@
 //! The storage kit accepts correct storages of several designs, and names the mistake in others.
 
+pub(crate) mod loading;
 mod store;
 
 use raft_core::bytes::Bytes;
@@ -11,6 +12,7 @@ use self::store::{Design, Mistake};
 
 struct Memory {
     names_index: bool,
+    reloads: bool,
 }
 
 impl Fixture for Memory {
@@ -54,7 +56,7 @@ impl Fixture for Memory {
     }
 
     fn reopen(&mut self, storage: MemStorage) -> Result<MemStorage, StorageError> {
-        Ok(storage)
+        if self.reloads { loading::load(loading::Files::of(&storage)) } else { Ok(storage) }
     }
 }
 
@@ -70,13 +72,13 @@ fn assert_passes(fixture: &mut impl Fixture, seeds: u64) {
 #[ignore = "slow: cargo xtask test slow"]
 fn mem_storage_passes() {
     for names_index in [false, true] {
-        assert_passes(&mut Memory { names_index }, 50);
+        assert_passes(&mut Memory { names_index, reloads: false }, 50);
     }
 }
 
 #[test]
 fn mem_storage_passes_with_one_seed() {
-    assert_passes(&mut Memory { names_index: true }, 1);
+    assert_passes(&mut Memory { names_index: true, reloads: false }, 1);
 }
 
 #[test]
@@ -172,4 +174,10 @@ fn absurd_numbers_of_a_new_storage_are_failures() {
         let failures = check(&mut Design { start, ..Design::default() }, 0);
         assert_eq!(failures[0].check, Check::NewStorage, "{start}");
     }
+}
+
+#[test]
+fn a_mem_storage_that_is_loaded_as_in_the_manual_passes() {
+    let failures = check(&mut Memory { names_index: true, reloads: true }, 0);
+    assert!(failures.is_empty(), "{}", failures[0]);
 }

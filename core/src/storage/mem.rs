@@ -46,7 +46,8 @@ impl MemStorage {
         Self::default()
     }
 
-    /// Creates an empty storage with these voters.
+    /// Creates an empty storage with the first voters of a new cluster. A peer that
+    /// [joins](crate::RawNode::join) later begins with [`new`](Self::new).
     pub fn with_voters(voters: impl Into<Vec<u64>>) -> Self {
         let mut storage = Self::new();
         storage.set_conf_state(ConfState { voters: voters.into(), ..ConfState::default() });
@@ -77,7 +78,9 @@ impl MemStorage {
     /// peer starts for the first time. After a change, prefer [`set_members`](Self::set_members).
     ///
     /// Members that are set before the first entry count as the first ones. To load a storage from
-    /// a disk, therefore set later members only after the entries.
+    /// a disk, follow "Loading a `MemStorage`" in `docs/library.md`: the snapshot or else
+    /// [`set_first_members`](Self::set_first_members), the entries, the hard state, and then
+    /// `set_members`.
     pub fn set_conf_state(&mut self, conf_state: ConfState) {
         if self.last() == 0 {
             // The peer has not started yet, so these are the first members.

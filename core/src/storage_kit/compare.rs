@@ -26,7 +26,8 @@ impl<'a, S: Storage> Comparison<'a, S> {
         let mut expected = model.log.clone();
         let (first, last) = (succeeds("first_index()", storage.first_index())?, model.last().index);
         let lowest = expected.truncated().index + 1;
-        within("first_index()", lowest, model.compacted + 1, first)?;
+        // A storage may drop what its snapshot contains at any time, for example when it is loaded.
+        within("first_index()", lowest, model.snapshot_index + 1, first)?;
         equal("last_index()", &Ok(last), &storage.last_index())?;
         if first > lowest {
             succeeds(MODEL, expected.compact(first - 1))?;

@@ -22,7 +22,7 @@ pub(super) struct Model {
     pub(super) hard_state: HardState,
     /// The entry before the first one of the new storage.
     pub(super) start: EntryId,
-    /// The last index that the storage may have removed.
+    /// The last index that the storage was told to remove.
     pub(super) compacted: u64,
     /// The index of the latest snapshot that was created or received.
     pub(super) snapshot_index: u64,

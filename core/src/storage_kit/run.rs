@@ -240,7 +240,10 @@ impl<'a, F: Fixture> Run<'a, F> {
     pub(super) fn compact(&mut self, index: u64) -> Checked {
         self.steps.push(format!("compact the log up to {index}"));
         self.model.compacted = index;
-        self.call("Fixture::compact", |fixture, storage| fixture.compact(storage, index))?;
+        self.call("Fixture::compact", |fixture, storage| {
+            let is_gone = storage.first_index().is_ok_and(|first| index < first);
+            if is_gone { Ok(()) } else { fixture.compact(storage, index) }
+        })?;
         self.end_step()
     }
 
