@@ -15,6 +15,7 @@ mod cluster;
 mod disk;
 mod driver;
 mod found;
+mod reloads;
 
 use std::env;
 use std::panic::catch_unwind;
