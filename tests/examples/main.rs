@@ -1,4 +1,5 @@
-//! Tests of `examples/minimal.rs` and `examples/cluster.rs`, exactly as they are written.
+//! Tests of `examples/minimal.rs` and `examples/cluster.rs`, exactly as they are written, and of
+//! the recipes in the manual.
 //!
 //! The examples name `raft_core::MemStorage`. In this program `raft_core` is the program itself: it
 //! has all items of the core, but a storage that can crash before any write.
@@ -16,12 +17,14 @@ mod cluster;
 #[path = "../../examples/minimal.rs"]
 mod minimal;
 mod random_run;
+mod recipes;
 mod storage;
 
 use real_core::*;
 
 use self::adapters::{ClusterPeer, Example, MinimalPeer};
 use self::random_run::{Mistake, Violation};
+use self::recipes::{ON_DISK, ON_DISK_WITHOUT_RESET, PORTED, PORTED_WITHOUT_ASYNC, Recipe};
 use self::storage::MemStorage;
 
 /// The first violation with one of the seeds `0..seeds`, and that seed.
@@ -61,4 +64,30 @@ fn the_peers_of_the_example_cluster_agree_after_a_restart_a_snapshot_and_a_new_m
     assert_eq!(machines.len(), 6);
     assert!(machines[0].commands.len() >= 40, "{:?}", machines[0]);
     assert!(machines.iter().all(|machine| machine.commands == machines[0].commands));
+}
+
+#[test]
+fn the_recipes_are_safe_under_crashes_and_restarts_with_a_few_seeds() {
+    assert_eq!(search::<Recipe<PORTED>>(5, None), None);
+    assert_eq!(search::<Recipe<ON_DISK>>(5, None), None);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn the_recipes_are_safe_under_crashes_and_restarts() {
+    let seeds = std::env::var("EXAMPLE_SEEDS").map_or(200, |seeds| seeds.parse().unwrap());
+    assert_eq!(search::<Recipe<PORTED>>(seeds, None), None);
+    assert_eq!(search::<Recipe<ON_DISK>>(seeds, None), None);
+}
+
+#[test]
+fn a_port_that_sends_first_without_async_persist_would_be_unsafe() {
+    let found = search::<Recipe<PORTED_WITHOUT_ASYNC>>(300, None);
+    assert!(matches!(found, Some((_, Violation::AcknowledgedUnwritten { .. }))), "{found:?}");
+}
+
+#[test]
+fn a_database_ahead_of_its_log_would_not_restart_without_the_reset() {
+    let found = search::<Recipe<ON_DISK_WITHOUT_RESET>>(300, None);
+    assert!(matches!(found, Some((_, Violation::Error { .. }))), "{found:?}");
 }

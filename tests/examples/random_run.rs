@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::panic::{self, AssertUnwindSafe};
 
 use raft_test_support::Rng;
-use real_core::StateRole;
-use real_core::eraftpb::{ConfChange, ConfChangeType, HardState, Message};
+use real_core::eraftpb::{ConfChange, ConfChangeType, HardState, Message, MessageType};
+use real_core::{StateRole, Storage as _};
 
 use crate::adapters::{Example, FOUNDERS, NEW_PEER};
 use crate::storage::{MemStorage, PowerFailure};
@@ -26,6 +26,7 @@ pub(crate) enum Violation {
     TwoLeaders { term: u64 },
     Diverged { peer: u64 },
     StaleRead { peer: u64 },
+    AcknowledgedUnwritten { peer: u64 },
     NoRecovery,
 }
 
@@ -125,7 +126,14 @@ impl<E: Example> Run<E> {
             Err(payload) if payload.is::<PowerFailure>() => true,
             Err(payload) => panic::resume_unwind(payload),
         };
-        example.take_messages().into_iter().for_each(|message| self.send(message));
+        let (messages, raft) = (example.take_messages(), example.raft());
+        let (term, written) = (raft.raft().term(), raft.store().last_index().unwrap());
+        let mut replies =
+            messages.iter().filter(|it| it.msg_type() == MessageType::MsgAppendResponse);
+        if replies.any(|it| !it.reject && it.term == term && it.index > written) {
+            return Err(Violation::AcknowledgedUnwritten { peer: id });
+        }
+        messages.into_iter().for_each(|message| self.send(message));
         self.check(id)?;
         if !has_crashed {
             return Ok(());

@@ -3,6 +3,7 @@
 use std::ops::Deref;
 use std::panic;
 
+use raft_test_support::App;
 use real_core::bytes::Bytes;
 use real_core::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use real_core::{RaftState, Storage, StorageError};
@@ -12,16 +13,25 @@ type Result<T = ()> = std::result::Result<T, StorageError>;
 /// The payload with which the storage unwinds, so that the example runs no further line.
 pub(crate) struct PowerFailure;
 
+/// A state machine on disk, with its members.
+#[derive(Clone)]
+pub(crate) struct Database {
+    pub(crate) current: App,
+    pub(crate) flushed: App,
+}
+
 #[derive(Clone, Default)]
 pub(crate) struct MemStorage {
     pub(crate) data: real_core::MemStorage,
+    /// With a database, the peer reads only the log and the hard state from `data`.
+    pub(crate) database: Option<Database>,
     /// The number of writes that succeed before the power fails.
     pub(crate) writes_left: Option<u64>,
 }
 
 impl MemStorage {
     pub(crate) fn with_voters(voters: impl Into<Vec<u64>>) -> Self {
-        Self { data: real_core::MemStorage::with_voters(voters), writes_left: None }
+        Self { data: real_core::MemStorage::with_voters(voters), ..Self::default() }
     }
 
     fn write(&mut self) -> &mut real_core::MemStorage {
@@ -31,6 +41,14 @@ impl MemStorage {
             None => {}
         }
         &mut self.data
+    }
+
+    /// Does nothing without a database.
+    pub(crate) fn flush_database(&mut self, app: &App) {
+        if self.database.is_some() {
+            self.write();
+            self.database = Some(Database { current: app.clone(), flushed: app.clone() });
+        }
     }
 
     pub(crate) fn append(&mut self, entries: &[Entry]) -> Result {
@@ -78,7 +96,9 @@ impl Deref for MemStorage {
 
 impl Storage for MemStorage {
     fn initial_state(&self) -> Result<RaftState> {
-        self.data.initial_state()
+        let mut state = self.data.initial_state()?;
+        self.database.iter().for_each(|it| state.conf_state = it.current.members.clone());
+        Ok(state)
     }
 
     fn entries(&self, low: u64, high: u64, max_size: u64) -> Result<Vec<Entry>> {
@@ -98,14 +118,14 @@ impl Storage for MemStorage {
     }
 
     fn snapshot(&self) -> Result<Snapshot> {
-        self.data.snapshot()
+        self.database.as_ref().map_or_else(|| self.data.snapshot(), |it| Ok(it.current.snapshot()))
     }
 
     fn members_index(&self) -> Option<u64> {
-        self.data.members_index()
+        self.database.as_ref().map(|it| it.current.index).or(self.data.members_index())
     }
 
     fn earlier_members(&self, index: u64) -> Option<(u64, ConfState)> {
-        self.data.earlier_members(index)
+        self.data.earlier_members(index).filter(|_| self.database.is_none())
     }
 }
