@@ -117,6 +117,7 @@ impl<C: Command> Node<C> {
     /// Like [`write`](Self::write), but safe to retry after any error, at any member: a command
     /// with one of the last 100,000 idempotency keys only gets its first result again. The retry
     /// may have its `HashSet`s in another order, and new fields that are `None`, zero or empty.
+    /// Such a value also matches a field that `skip_serializing_if` has left out.
     ///
     /// # Errors
     /// Also [`Error::Refused`] if the key was used for another command, or has not 1 to 128 bytes.
@@ -331,7 +332,7 @@ impl<C: Command> Node<C> {
             result = self.stopped() => return result,
             signal = termination() => signal.map_err(|error| Error::io("signals", &error))?,
         }
-        tracing::info!("shutting down");
+        // A log line here would block the shutdown if nobody reads the log.
         self.shutdown().await
     }
 

@@ -1,7 +1,10 @@
 //! The key-value server's routes, and its end by a signal or a full disk.
 
-use std::io::{Read as _, Write as _};
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
+use std::os::fd::OwnedFd;
+use std::os::unix::net::UnixStream;
+use std::sync::mpsc::channel;
 
 use crate::process::{Client, HANG, PROGRAM, Server, find};
 
@@ -160,4 +163,29 @@ fn the_version_needs_no_other_option() {
     let output = std::process::Command::new(PROGRAM).arg("--version").output().unwrap();
     let expected = concat!("raft-node ", env!("CARGO_PKG_VERSION"), "\n");
     assert_eq!((output.status.code(), &output.stdout[..]), (Some(0), expected.as_bytes()));
+}
+
+#[test]
+fn a_signal_ends_a_single_member_whose_log_nobody_reads() {
+    let folder = tempfile::tempdir().unwrap();
+    let [(log, mut stderr), (mut output, stdout)] = [(); 2].map(|()| UnixStream::pair().unwrap());
+    let child = std::process::Command::new(PROGRAM)
+        .args(["--new", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0", "--data"])
+        .arg(folder.path())
+        .stdout(OwnedFd::from(stdout))
+        .stderr(OwnedFd::from(stderr.try_clone().unwrap()))
+        .spawn()
+        .unwrap();
+    [&log, &output].iter().for_each(|it| it.set_read_timeout(Some(HANG)).unwrap());
+    let mut lines = BufReader::new(&log).lines().map(Result::unwrap);
+    let [peer, http] = ["for peers on ", "for HTTP on "]
+        .map(|text| lines.find_map(|line| line.split_once(text)?.1.parse().ok()).unwrap());
+    let mut server = Server { child, peer, http, log: channel().1 };
+    (0..2).for_each(|_| assert_eq!(server.call("PUT /kv/a", "", "1").0, 200));
+    stderr.set_nonblocking(true).unwrap();
+    while stderr.write(b".").is_ok() {}
+    stderr.set_nonblocking(false).unwrap();
+    server.signal("TERM");
+    output.read_to_end(&mut Vec::new()).expect("the server exits");
+    assert!(server.child.wait().unwrap().success());
 }
