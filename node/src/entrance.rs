@@ -107,8 +107,10 @@ fn owner(engines: &Engines, program: Program) -> Result<Option<String>> {
 fn check_start(options: &Options, engines: &Engines) -> Result<()> {
     let (start, identity) = (&options.start, Identity::load(engines)?);
     let address = options.advertise.as_ref().or(options.listed_address());
-    let has_replaced_founder = !(1..=options.peers().len() as u64).contains(&identity.id)
-        && address == Some(&identity.own.address);
+    // Only those who founded the cluster with a list have their position as their member id.
+    let founders = options.peers().len().min(identity.founders.len()) as u64;
+    let is_known_by_address =
+        !(1..=founders).contains(&identity.id) && address == Some(&identity.own.address);
     let is_joining =
         identity.cluster == 0 && store_ident(engines)?.is_some_and(|it| it.store_id != identity.id);
     let was_always_alone = !is_joining
@@ -126,7 +128,7 @@ fn check_start(options: &Options, engines: &Engines) -> Result<()> {
         Start::New | Start::Existing if is_joining && identity.id == 0 => Err(Error::Config(
             "this node has not finished joining: pass --join again, or use an empty folder".into(),
         )),
-        Start::Fixed(..) if has_replaced_founder => Ok(()),
+        Start::Fixed(..) if is_known_by_address => Ok(()),
         Start::Fixed(id, _) | Start::Wait(id) if *id != identity.id => Err(Error::Config(format!(
             "the data belongs to member {}, not member {id}",
             identity.id

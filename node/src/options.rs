@@ -194,6 +194,10 @@ impl Options {
         if let Start::Join(address) = &self.start { Some(address) } else { None }
     }
 
+    pub(crate) fn position(&self) -> Option<u64> {
+        if let Start::Fixed(position, _) = self.start { Some(position) } else { None }
+    }
+
     /// This node's address in a fixed list.
     pub(crate) fn listed_address(&self) -> Option<&String> {
         let Start::Fixed(own, peers) = &self.start else { return None };

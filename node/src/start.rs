@@ -167,6 +167,7 @@ fn config(options: &Options, bound: SocketAddr, program: Program) -> Result<Conf
         program,
         address: address.cloned().unwrap_or_default(),
         peers: options.peers().to_vec(),
+        position: options.position(),
         join: options.join().cloned(),
         log_entries: LOG_ENTRIES,
         part_bytes: PART_BYTES,

@@ -40,6 +40,10 @@ impl Member {
             && self.meet(header, None).is_ok()
     }
 
+    pub(super) fn is_stranger(&self, header: Header, greeting: &Greeting) -> bool {
+        self.check(header, Some(greeting)).is_err()
+    }
+
     fn meet(&mut self, header: Header, greeting: Option<&Greeting>) -> Result<(), Mismatch> {
         self.check(header, greeting).inspect_err(|_| self.counters.refused_packets += 1)?;
         self.identity.others.entry(header.from).or_default().disk = header.from_disk;
@@ -186,7 +190,7 @@ fn was_removed(id: u64) -> String {
 }
 
 /// An address that is not known yet agrees with any other.
-pub(super) fn lists_agree(one: &[String], other: &[String]) -> bool {
+fn lists_agree(one: &[String], other: &[String]) -> bool {
     let agree = |(a, b): (&String, &String)| a == b || !is_connectable(a) || !is_connectable(b);
     !one.is_empty() && one.len() == other.len() && one.iter().zip(other).all(agree)
 }

@@ -30,9 +30,8 @@ impl Member {
         self.cluster() == 0 && self.ticks < self.config.listen_ticks && self.members().count() == 1
     }
 
-    /// Only a founder has its id as its store id.
     pub(super) fn is_absent_founder(&self, member: Peer) -> bool {
-        member.store_id == member.id && self.contact(member.id).is_none_or(|it| it.disk == 0)
+        is_founder(member) && self.contact(member.id).is_none_or(|it| it.disk == 0)
     }
 
     fn absent_founders(&self) -> impl Iterator<Item = Peer> {
@@ -86,9 +85,14 @@ impl Member {
         if !self.identity.abandoned.contains(&cluster) {
             self.identity.earlier_cluster = Some(cluster);
             self.identity.has_lost_disk |= has_lost_disk;
-            self.failure = Some(error(cluster, reason));
+            self.failure = Some(error(cluster, has_lost_disk, reason));
         }
     }
+}
+
+/// Only a founder has its id as its store id.
+pub(super) fn is_founder(member: Peer) -> bool {
+    member.store_id == member.id
 }
 
 /// The cluster that still keeps this node from founding. One that has since admitted the node does
@@ -103,16 +107,21 @@ pub(super) fn check_restart(identity: &Identity) -> Result<()> {
     let can_wait = identity.cluster == 0 && identity.others.values().any(|it| it.disk == 0);
     match earlier_cluster(identity) {
         Some(cluster) if !can_wait => {
-            Err(error(cluster, "this node has detected an earlier cluster"))
+            Err(error(cluster, identity.has_lost_disk, "this node has detected an earlier cluster"))
         }
         _ => Ok(()),
     }
 }
 
-fn error(cluster: u64, reason: &str) -> Error {
+fn error(cluster: u64, has_lost_disk: bool, reason: &str) -> Error {
+    let or_peers = if has_lost_disk {
+        " (or, to replace that member, a --peers that lists another one)"
+    } else {
+        ""
+    };
     Error::Config(format!(
-        "{reason:.400}. To keep the data of cluster {cluster:016x}, remove this member from it \
-         and start again with an empty folder and the same --peers or --join, or --recover \
+        "{reason:.400}. To keep the data of cluster {cluster:016x}, remove any member that it has \
+         at this address and start again with an empty folder and --join{or_peers}, or --recover \
          from the surviving members. Either option \
          loses any writes that this node acknowledged in a new cluster, so keep its folder, which \
          --recover can read. To discard the earlier cluster's data instead, pass --abandon-cluster \

@@ -86,8 +86,10 @@ pub(crate) struct Config {
     pub(crate) program: Program,
     /// Where the others reach this node. Empty if only they know.
     pub(crate) address: String,
-    /// The addresses of members 1, 2, ..., if the operator gave them.
+    /// The operator's list of addresses, if any.
     pub(crate) peers: Vec<String>,
+    /// This node's place in that list, counted from 1.
+    pub(crate) position: Option<u64>,
     /// Where a node that is no member yet asks to join.
     pub(crate) join: Option<String>,
     /// The number of applied entries that stay in the log.
@@ -476,11 +478,10 @@ fn identity_at_start(mut identity: Identity, config: &Config, now_ms: u64) -> Re
     identity.own.format = config.program.format;
     identity.program = Some(config.program.name.into());
     identity.abandoned.extend(config.abandon_cluster);
+    let is_by_id = positions_are_ids(&identity, config);
     identity.own.address.clone_from(&config.address);
-    // A node that has taken a founder's place learns from the cluster who is at the other places.
-    let is_listed = (1..=config.peers.len() as u64).contains(&identity.id);
     for (id, address) in (1..).zip(&config.peers) {
-        if is_listed && id != identity.id && is_connectable(address) {
+        if is_by_id && id != identity.id && is_connectable(address) {
             identity.others.entry(id).or_default().address.clone_from(address);
         }
     }
@@ -489,6 +490,17 @@ fn identity_at_start(mut identity: Identity, config: &Config, now_ms: u64) -> Re
     }
     founding::check_restart(&identity)?;
     Ok(identity)
+}
+
+/// After a replacement or a restore, the list may not be in the order of the member ids. A node then
+/// keeps the addresses that it knows. One that has moved needs the list, as the others may have too.
+fn positions_are_ids(identity: &Identity, config: &Config) -> bool {
+    let has_other_id = |(position, address): (u64, &String)| {
+        let mut met = identity.others.iter().filter(|(_, it)| it.disk != 0);
+        met.any(|(&id, it)| id != position && it.address == *address)
+    };
+    config.position == Some(identity.id)
+        && (identity.own.address != config.address || !(1..).zip(&config.peers).any(has_other_id))
 }
 
 /// Unlike the store's own rule, this keeps entries for a member that was away for a moment. It

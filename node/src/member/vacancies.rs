@@ -2,14 +2,16 @@
 //!
 //! A founder that was wiped and removed starts as the founder of a new cluster. Its address is
 //! *vacant* until another member has it, and all members keep sending it a greeting without a
-//! receiver id. A node with the same list of peers then discards its unused records, and joins with
-//! a new id. Any other founder stops, as it does before its removal (`founding.rs`).
+//! receiver id. A node whose list of peers has a current member then discards its unused records,
+//! and joins with a new id. Any other founder stops, as it does before its removal (`founding.rs`).
+//! A node that has joined another cluster stays there.
 
 use raft_core::EntryId;
 use raft_kv::{Batches, Engines};
 
-use super::admission::lists_agree;
+use super::founding::is_founder;
 use super::{Member, open_store};
+use crate::address::is_connectable;
 use crate::bootstrap;
 use crate::error::Result;
 use crate::identity::{Contact, Identity};
@@ -21,8 +23,10 @@ const NO_DISK: u64 = u64::MAX;
 impl Member {
     pub(super) fn note_removed_founders(&mut self) {
         let founders = self.identity.founders.len().max(self.config.peers.len()).max(1) as u64;
-        let removed =
-            self.identity.others.range(..=founders).filter(|(id, _)| self.is_former_member(**id));
+        // After a restore, a member at a listed address can have any id.
+        let removed = self.identity.others.iter().filter(|&(&id, it)| {
+            (id <= founders || self.config.peers.contains(&it.address)) && self.is_former_member(id)
+        });
         let addresses = Vec::from_iter(removed.map(|(_, it)| it.address.clone()));
         self.identity.removed_founders.extend(addresses.into_iter().filter(|it| !it.is_empty()));
     }
@@ -34,28 +38,32 @@ impl Member {
             && self.member(self.id()).is_some()
             && self.member_at(address).is_none();
         if is_vacant {
-            self.send_to(
-                address.into(),
-                0,
-                NO_DISK,
-                Body::Control(Control::Greeting(self.greeting())),
-            );
+            // The receiver looks for a member in its list, which may not have the advertised address.
+            let mut greeting = self.greeting();
+            greeting.own.address = self.listed_address().cloned().unwrap_or(greeting.own.address);
+            self.send_to(address.into(), 0, NO_DISK, Body::Control(Control::Greeting(greeting)));
         }
         is_vacant
     }
 
-    /// Returns true if the greeting comes from a founder at a vacant address.
+    fn listed_address(&self) -> Option<&String> {
+        let (_, address) =
+            (1..).zip(&self.config.peers).find(|(at, _)| Some(*at) == self.config.position)?;
+        is_connectable(address).then_some(address)
+    }
+
+    /// Returns true if the greeting comes from a founder at a vacant address. It takes its position
+    /// for its id, which may belong to another member after a restore.
     pub(super) fn answer_removed_founder(&mut self, header: Header, greeting: &Greeting) -> bool {
         self.note_removed_founders();
         header.cluster == 0
-            && self.is_former_member(header.from)
+            && (self.is_former_member(header.from) || self.is_stranger(header, greeting))
             && self.greet_if_vacant(&greeting.own.address)
     }
 
     pub(super) fn receive_vacancy(&mut self, header: Header, greeting: &Greeting) -> Result<()> {
-        let peers = &self.config.peers;
-        let is_listed = (lists_agree(peers, &greeting.founders)
-            || peers.contains(&greeting.own.address))
+        let mut members = greeting.others.values().chain([&greeting.own]);
+        let is_listed = members.any(|it| self.config.peers.contains(&it.address))
             && greeting.program == self.identity.program
             && !self.identity.abandoned.contains(&header.cluster);
         // Without a term it has neither voted nor stored an entry.
@@ -67,7 +75,7 @@ impl Member {
             );
             self.become_joiner()?;
         }
-        if !self.is_joining() {
+        if self.member(self.id()).is_some_and(is_founder) {
             if header.cluster != self.cluster()
                 && !self.identity.abandoned.contains(&header.cluster)
             {
@@ -77,7 +85,7 @@ impl Member {
                 ));
             }
             self.weigh_refused_greeting(header, greeting);
-        } else if is_listed {
+        } else if is_listed && self.is_joining() {
             self.send_join(greeting.own.address.clone());
         }
         Ok(())

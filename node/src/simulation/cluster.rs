@@ -156,6 +156,7 @@ impl<'a> Cluster<'a> {
             program,
             address: address(machine),
             peers: options.peers().to_vec(),
+            position: options.position(),
             join: options.join().cloned(),
             log_entries: LOG_ENTRIES,
             part_bytes: PART_BYTES,

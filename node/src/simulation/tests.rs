@@ -1,5 +1,7 @@
 //! The node's own promises, in virtual time: random runs, and an operator's mistakes.
 
+mod lives;
+
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::panic::resume_unwind;
@@ -626,6 +628,51 @@ fn a_member_that_has_joined_at_a_listed_address_starts_with_that_position_only()
 }
 
 #[test]
+fn a_wiped_member_rejoins_peers_that_advertise_other_names_than_the_listed_ones() {
+    let mut cluster = Cluster::empty(0);
+    let line = |id| Start::Fixed(id, THREE.map(|it| format!("listed-{}", address(it))).into());
+    (1..).zip(THREE).for_each(|(id, machine)| cluster.start(machine, line(id)));
+    cluster.ask(2, write(0)).unwrap();
+    cluster.wipe(2);
+    cluster.ask(0, Request::Remove(3)).unwrap();
+    cluster.pass(2).unwrap();
+    cluster.start(2, line(3));
+    assert_eq!(cluster.ask(2, write(0)).unwrap(), "2");
+}
+
+#[test]
+fn a_founder_keeps_its_position_even_at_its_own_address() {
+    let mut cluster = Cluster::of_three(0);
+    cluster.crash(0);
+    cluster.machines[0].start = Start::Fixed(2, [1, 0, 2].map(address).into());
+    cluster.restart(0);
+    assert!(cluster.machines[0].member.is_none());
+}
+
+#[test]
+fn all_members_move_at_once_with_a_new_list_even_to_each_others_addresses() {
+    for step in [1, 3] {
+        let mut cluster = Cluster::of_three(0);
+        THREE.into_iter().for_each(|machine| cluster.crash(machine));
+        cluster.machines.rotate_right(step);
+        let moved = THREE.map(|machine| machine + step);
+        for (id, machine) in (1..).zip(moved) {
+            cluster.machines[machine].start = Start::Fixed(id, moved.map(address).into());
+        }
+        cluster.settle().unwrap();
+        assert_eq!(cluster.ask(step, write(0)).unwrap(), "2");
+    }
+}
+
+#[test]
+fn a_node_that_a_longer_list_adds_is_told_to_join() {
+    let mut cluster = Cluster::of_three(0);
+    cluster.found(3, &[0, 1, 2, 3, 4]);
+    cluster.pass(20).unwrap();
+    assert!(cluster.has_stopped_with(3, "--join") && !cluster.has_stopped_with(3, "--peers"));
+}
+
+#[test]
 fn removed_founders_found_nothing_beside_a_member_that_never_met_them() {
     for founders in [&THREE[..1], &THREE] {
         let mut cluster = Cluster::running(&[Program::of::<Add>()], founders);
@@ -643,9 +690,8 @@ fn removed_founders_found_nothing_beside_a_member_that_never_met_them() {
             cluster.request(machine, Request::Read);
         }
         cluster.pass(100).unwrap();
-        let is_alone = founders.len() == 1;
-        assert_eq!(cluster.has_stopped_with(0, "--abandon-cluster"), is_alone);
-        assert_eq!(cluster.status(4).members.len(), if is_alone { 1 } else { 4 });
+        assert!(founders.iter().all(|&it| cluster.has_stopped_with(it, "--abandon-cluster")));
+        assert_eq!(cluster.status(4).members.len(), 1);
     }
 }
 
