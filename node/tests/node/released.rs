@@ -1,4 +1,4 @@
-//! Files, backups and peers of the released server, which `RELEASED_SERVER` names.
+//! Files, backups and peers of a released server, which `RELEASED_SERVER` names.
 
 use std::process::Command;
 
@@ -10,8 +10,15 @@ pub(crate) fn program() -> String {
     std::env::var("RELEASED_SERVER").expect("RELEASED_SERVER names the program")
 }
 
+/// Release 0.4.0 logs commands, and its status names no format.
+fn logs_writes() -> bool {
+    let folder = tempdir().unwrap();
+    let server = Server::start_program(&program(), "", folder.path(), "--new");
+    server.call("GET /status", "", "").1.contains(r#""format":"#)
+}
+
 #[test]
-#[ignore = "needs release 0.4.0: cargo xtask test long-node"]
+#[ignore = "needs a released server: cargo xtask test long-node"]
 fn the_files_and_backups_of_the_release_open_whole_and_it_restores_ours() {
     let (folder, old) = (tempdir().unwrap(), program());
     let start = |program: &str, name: &str, args: &str| {
@@ -49,13 +56,20 @@ fn the_files_and_backups_of_the_release_open_whole_and_it_restores_ours() {
 }
 
 #[test]
-#[ignore = "needs release 0.4.0: cargo xtask test long-node"]
-fn the_release_neither_joins_nor_opens_a_cluster_that_logs_writes() {
+#[ignore = "needs a released server: cargo xtask test long-node"]
+fn the_release_joins_and_opens_a_cluster_only_if_it_logs_writes_too() {
     let (folder, empty) = (tempdir().unwrap(), tempdir().unwrap());
     let server = Server::start("", folder.path(), "--new");
     assert_eq!(server.call("PUT /kv/a", "", "1").0, 200);
     let joiner =
         Server::start_program(&program(), "", empty.path(), &format!("--join {}", server.peer));
+    if logs_writes() {
+        assert_eq!(joiner.call("GET /kv/a", "", ""), (200, "1".into()));
+        drop(server);
+        let rolled_back = Server::start_program(&program(), "", folder.path(), "");
+        assert_eq!(rolled_back.call("GET /kv/a", "", ""), (200, "1".into()));
+        return;
+    }
     assert!(find(&joiner.log, "Error: ").contains("0.4.0"));
     drop(server);
     let args = ["--listen", "127.0.0.1:0", "--http", "127.0.0.1:0", "--data"];

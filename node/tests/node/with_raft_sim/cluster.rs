@@ -109,7 +109,7 @@ impl Cluster {
                 self.machines[victim].proxy.route(None);
                 drop(server);
                 meanwhile();
-                // Without their last old member, the others switch the format and refuse old nodes.
+                // Without their last old member, the others switch the format and refuse 0.4.0.
                 if (0..3).all(|it| it == victim || self.machines[it].program == PROGRAM) {
                     self.machines[victim].program = PROGRAM.into();
                 }

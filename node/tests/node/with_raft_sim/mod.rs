@@ -39,7 +39,7 @@ fn real_processes_under_faults_are_linearizable() {
 }
 
 #[test]
-#[ignore = "needs release 0.4.0: cargo xtask test long-node"]
+#[ignore = "needs a released server: cargo xtask test long-node"]
 fn a_rolling_upgrade_from_the_release_under_faults_is_linearizable() {
     let old = &crate::released::program();
     // One member is also rolled back.
