@@ -22,14 +22,8 @@ texts! {
     hide_reply { "Hide" "收起" }
     entry_link(index: u64) { "entry {index}" "条目 {index}" }
     read_index_link(index: u64) { "read index {index}" "读索引 {index}" }
-    overlaps_write {
-        "sent before the write above was answered, so either order is correct"
-        "发出时上面的写入还没有得到回复，所以两种顺序都正确"
-    }
-    star_is_no_pattern {
-        "only the key with this exact name: * is no wildcard here, but delete a..b takes a range"
-        "只针对名称完全相同的键：这里的 * 不是通配符，删除范围请用 delete a..b"
-    }
+    overlaps_write { "sent before the write above was answered" "发出时上面的写入尚无回复" }
+    star_is_no_pattern { "* is no wildcard here; try delete a..b" "此处 * 不是通配符，可用 delete a..b" }
     keys_are_loading { "opening the saved keys…" "正在打开保存的键…" }
     stale_read(peer: u64, index: u64) {
         "stale: a leader trusted its lease, and peer {peer} replied without entry {index}"
