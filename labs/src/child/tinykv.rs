@@ -53,7 +53,7 @@ pub(super) fn prepare(
     sources::add(overlay, FILES);
     let mut notes = Vec::new();
     if progress.lacks(Part::RawNode) {
-        replace_raw_node(overlay)?;
+        replace_raw_node(overlay, progress)?;
         if progress.lacks(Part::Members) {
             UNFILTERED_STEP.add(overlay, &overlay.lab().raft_files())?;
         }
@@ -63,7 +63,9 @@ pub(super) fn prepare(
     notes.extend((has_own_store && progress.has(Part::Members)).then(|| LEFT_TO_RAFTSTORE.into()));
     set_parts(
         overlay,
-        [
+        "raftsim/tinykv/parts.go",
+        &[
+            ("hasRawNode", !progress.lacks(Part::RawNode)),
             ("hasRaftstore", !progress.lacks(Part::Raftstore)),
             ("hasTransfers", progress.has(Part::Transfers)),
             ("hasMembers", progress.has(Part::Members)),
@@ -73,9 +75,9 @@ pub(super) fn prepare(
     Ok(Prepared { main_package: "raftsim/tinykv", snapshots: progress.has(Part::Snapshots), notes })
 }
 
-/// Tells the child which parts of the lab are written.
-fn set_parts(overlay: &mut Overlay, parts: [(&str, bool); 4]) -> Result<()> {
-    overlay.edit(&["raftsim/tinykv/parts.go".to_owned()], |file, edits| {
+/// Sets the constants that tell one of our files which parts of the lab are written.
+fn set_parts(overlay: &mut Overlay, file: &str, parts: &[(&str, bool)]) -> Result<()> {
+    overlay.edit(&[file.to_owned()], |file, edits| {
         for (name, value) in file.nodes().filter_map(|it| it.child("Names").zip(it.child("Values")))
         {
             if parts.contains(&(name.text(), false)) {
@@ -86,7 +88,7 @@ fn set_parts(overlay: &mut Overlay, parts: [(&str, bool); 4]) -> Result<()> {
     Ok(())
 }
 
-fn replace_raw_node(overlay: &mut Overlay) -> Result<()> {
+fn replace_raw_node(overlay: &mut Overlay, progress: &Progress) -> Result<()> {
     overlay.edit(&overlay.lab().raft_files(), |file, edits| {
         for function in file.functions() {
             if OF_RAW_NODE.contains(&(function.receiver_type(), function.name.text())) {
@@ -96,5 +98,5 @@ fn replace_raw_node(overlay: &mut Overlay) -> Result<()> {
     })?;
     let file = format!("{}/raft_sim_rawnode.go", overlay.lab().package);
     overlay.put(&file, sources::with_lab_imports(overlay, RAW_NODE));
-    Ok(())
+    set_parts(overlay, &file, &[("raftSimReplicates", !progress.lacks(Part::Replication))])
 }

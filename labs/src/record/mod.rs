@@ -408,7 +408,8 @@ impl Recorder {
         let (is_skipped, is_interrupted) =
             (printed.is_skipped, is_interrupted && !printed.has_race);
         let root = format!("{}/", self.overlay.lab().root.display()).replace('\\', "/");
-        let failure = failure.map(|text| text.replace(&root, ""));
+        // `recStep` is our name for the `Step` of a TinyKV student.
+        let failure = failure.map(|text| text.replace(&root, "").replace(".recStep", ".Step"));
         let mut all = lines::finish_file(&raw, loss, &test.name, failure.as_deref())?.into_iter();
         let (recording, other_regions) = (all.next(), all.collect());
         Ok(TestRun {

@@ -5,18 +5,22 @@ package raft
 
 import pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 
+// No test of 2AA needs the log, so until 2AB it may be nil, and its methods may panic. The builder
+// sets this value.
+const raftSimReplicates = true
+
 func NewRawNode(config *Config) (*RawNode, error) { return &RawNode{Raft: newRaft(config)}, nil }
 
 func (rn *RawNode) HasReady() bool { return true }
 
 func (rn *RawNode) Ready() Ready {
 	r := rn.Raft
-	return Ready{
-		HardState:        pb.HardState{Term: r.Term, Vote: r.Vote, Commit: r.RaftLog.committed},
-		Entries:          r.RaftLog.unstableEntries(),
-		CommittedEntries: r.RaftLog.nextEnts(),
-		Messages:         r.msgs,
+	ready := Ready{HardState: pb.HardState{Term: r.Term, Vote: r.Vote}, Messages: r.msgs}
+	if raftSimReplicates && r.RaftLog != nil {
+		ready.HardState.Commit = r.RaftLog.committed
+		ready.Entries, ready.CommittedEntries = r.RaftLog.unstableEntries(), r.RaftLog.nextEnts()
 	}
+	return ready
 }
 
 func (rn *RawNode) Advance(ready Ready) {

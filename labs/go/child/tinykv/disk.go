@@ -89,7 +89,10 @@ func (d disk) after(ready raft.Ready) (result disk, changed bool) {
 	}
 	if entries := entriesAfter(d.base, ready.Entries); len(entries) > 0 {
 		first := entries[0].Index
-		if first > d.last()+1 {
+		if first > d.last()+1 && !hasRawNode {
+			panic(fmt.Sprintf("unstableEntries leaves a gap: its entries start at index %d, but the persisted log ends at %d. "+
+				"It must return every entry after stabled", first, d.last()))
+		} else if first > d.last()+1 {
 			panic(fmt.Sprintf("Ready (%s) leaves a gap: its Entries start at index %d, but the persisted log ends at %d. "+
 				"Entries must contain every entry after stabled, and Snapshot must be the pendingSnapshot that replaced the log",
 				protocol.PlaceOf((*raft.RawNode).Ready), first, d.last()))

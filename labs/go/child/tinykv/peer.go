@@ -5,6 +5,7 @@ package main
 // One life of a peer: its start, and the handling of each Ready.
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -46,7 +47,9 @@ func (c *cluster) start(id int, a *protocol.Answer) error {
 	if err != nil {
 		return fmt.Errorf("NewRawNode (%s) failed: %w", protocol.PlaceOf(raft.NewRawNode), err)
 	}
-	if node == nil || node.Raft == nil {
+	if !hasRawNode && node.Raft == nil {
+		return errors.New("newRaft returned nil")
+	} else if node == nil || node.Raft == nil {
 		return fmt.Errorf("NewRawNode (%s) returned a nil RawNode or Raft", protocol.PlaceOf(raft.NewRawNode))
 	}
 	p := &peer{cluster: c, id: id, node: node, disk: d, reader: readerOf(node.Raft, id)}
@@ -69,7 +72,10 @@ func (p *peer) handleReadies(a *protocol.Answer) error {
 		p.mustAdvance = false
 		// Ready may take the messages and the snapshot away, so the reader looks before it, too.
 		p.observe(p.disk, a)
-		if p.rounds++; p.rounds > maxRounds {
+		if p.rounds++; p.rounds > maxRounds && !hasRawNode {
+			return errors.New("RaftLog returns the same entries again and again. " +
+				"nextEnts must return only those after applied, and unstableEntries only those after stabled.")
+		} else if p.rounds > maxRounds {
 			return fmt.Errorf("HasReady stays true: Ready returns the same work again after Advance (%s). "+
 				"Advance must clear the messages and the snapshot, and update stabled and applied.",
 				protocol.PlaceOf((*raft.RawNode).Advance))

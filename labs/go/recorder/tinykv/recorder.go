@@ -97,7 +97,7 @@ type recPeer struct {
 
 // recCall runs before a method of the student, and its result after it. m may be nil.
 func recCall(r *Raft, m *pb.Message) func() {
-	if recIsDriven || r == nil || recLog.path != nil && !recLog.in(r).IsValid() { // newRaft is not written yet
+	if recIsDriven || r == nil { // newRaft is not written yet
 		return func() {}
 	}
 	rec.Lock()
@@ -132,7 +132,7 @@ func recPeerOf(r *Raft) *recPeer {
 	}
 	recOpenFile(strings.Contains(fmt.Sprintf("%T", recStorage.value(r)), "raftstore."))
 	if old := rec.group.peers[id]; old != nil {
-		if rec.hasClock || recStorage.path != nil && recStorage.value(old.raft) == recStorage.value(r) {
+		if disk := recStorage.value(r); rec.hasClock || disk != nil && disk == recStorage.value(old.raft) {
 			recEvent(`"peer":%d,"do":"crash"`, id)
 		} else {
 			recEvent(`"do":"case"`)
