@@ -49,6 +49,7 @@ type recTestCall struct {
 	before    *recValues // nil for a constructor
 	sender    string     // the source of its message
 	effects   []recFact
+	progress  [2]string // Prs before and after it
 }
 
 // recCalledPeer has the latest call of each kind.
@@ -137,6 +138,7 @@ func (p *recCalledPeer) begin(call *recTestCall) {
 		p.beforeLast = p.last
 	}
 	call.before, p.last, recCalls.latest = &before, call, p
+	call.progress[0] = p.progress(call)
 	p.lines.follow()
 	for i, argument := range call.arguments {
 		if m, ok := argument.(pb.Message); ok {
@@ -168,6 +170,9 @@ func (p *recCalledPeer) end(call *recTestCall) {
 	if old.log != now.log {
 		add("changed", recLog, p.lines.of(recLog, false), fmt.Sprint("entries ", old.log, " → ", now.log))
 	}
+	if call.progress[1] = p.progress(call); call.progress[0] != call.progress[1] {
+		p.changing[recMembers] = call
+	}
 	for i := old.outbox; i < now.outbox; i++ {
 		m := &recOutbox.value(p.raft).([]pb.Message)[i]
 		content, source := recContentOf(m, m.From, m.To), p.lines.ofMessage(i)
@@ -190,6 +195,27 @@ func (p *recCalledPeer) values() (values recValues) {
 		values.outbox = outbox.Len()
 	}
 	return values
+}
+
+// progress returns Prs as a text, such as `{1: Match 0 Next 1, 2: Match 0 Next 1}`. It returns
+// nothing for another type, and for the many ticks of a follower.
+func (p *recCalledPeer) progress(call *recTestCall) string {
+	members := recMembers.in(p.raft)
+	if members.Kind() != reflect.Map || call.function == "tick" && (call.before == nil || call.before.text(0) != "leader") {
+		return ""
+	}
+	var texts []string
+	for each := members.MapRange(); each.Next(); {
+		text := fmt.Sprint(each.Key(), ":")
+		for i, one := 0, reflect.Indirect(each.Value()); one.Kind() == reflect.Struct && i < one.NumField(); i++ {
+			if recIsNumber(one.Field(i).Type()) {
+				text += fmt.Sprint(" ", one.Type().Field(i).Name, " ", one.Field(i))
+			}
+		}
+		texts = append(texts, text)
+	}
+	sort.Strings(texts)
+	return "{" + strings.Join(texts, ", ") + "}"
 }
 
 func (values recValues) text(i int) string {
@@ -248,13 +274,14 @@ func (p *recCalledPeer) facts(isAsserted func(*recField) bool) (facts []recFact)
 	sort.Slice(calls, func(i, j int) bool { return calls[i].number < calls[j].number })
 	for i, call := range calls {
 		if i == 0 || call != calls[i-1] {
-			facts = append(facts, call.facts()...)
+			facts = append(facts, call.facts(isAsserted(recMembers))...)
 		}
 	}
 	return facts
 }
 
-func (call *recTestCall) facts() []recFact {
+// Nearly each call of a leader changes Prs, so only an assertion that reads it gets to see it.
+func (call *recTestCall) facts(showsProgress bool) []recFact {
 	var arguments []string
 	for _, argument := range call.arguments {
 		switch argument.(type) {
@@ -268,6 +295,10 @@ func (call *recTestCall) facts() []recFact {
 	if call.before != nil {
 		facts = append(facts, recFact{kind: "before", text: call.before.String()})
 	}
+	old, now := call.progress[0], call.progress[1]
+	if showsProgress && old != "" {
+		facts = append(facts, recFact{"before", recMembers.name() + " " + old, "", recMembers})
+	}
 	// Handlers come before their helpers, because a screen may cut the list.
 	var reached []string
 	for _, functions := range call.reached {
@@ -275,6 +306,9 @@ func (call *recTestCall) facts() []recFact {
 	}
 	if reached != nil {
 		facts = append(facts, recFact{kind: "ran", text: strings.Join(reached, ", ")})
+	}
+	if showsProgress && now != old {
+		facts = append(facts, recFact{"changed", recMembers.name() + " → " + now, "", recMembers})
 	}
 	return append(facts, call.effects...)
 }
