@@ -83,6 +83,13 @@ impl Contents {
         self.0 &= !(1 << content as u16);
     }
 
+    fn of_elections(mut self) -> Self {
+        for content in [Content::Logs, Content::Commits, Content::Applies, Content::Snapshots] {
+            self.remove(content);
+        }
+        self
+    }
+
     pub(super) fn with(self, other: Self) -> Self {
         Self(self.0 | other.0)
     }
@@ -137,14 +144,13 @@ impl Recording {
 
     /// The contents without those of a part that is not written yet.
     pub(super) fn judged_contents(&self) -> Contents {
-        let mut contents = self.contents;
-        if self.origin.elections_only {
-            for content in [Content::Logs, Content::Commits, Content::Applies, Content::Snapshots] {
-                contents.remove(content);
-            }
-        }
-        contents
+        if self.origin.elections_only { self.contents.of_elections() } else { self.contents }
     }
+}
+
+/// Returns true if the invariant can be judged for a Raft that cannot replicate yet.
+pub(crate) fn applies_to_elections(invariant: Invariant) -> bool {
+    Contents(u16::MAX).of_elections().missing_for(invariant).is_none()
 }
 
 /// Returns true if the test impersonates a peer in the case that begins with these events. Such a

@@ -43,7 +43,7 @@ mod checks;
 pub(crate) mod client_action;
 pub(crate) mod clients;
 mod connected;
-mod contents;
+pub(crate) mod contents;
 mod course;
 pub(crate) mod coverage;
 mod entry_counts;

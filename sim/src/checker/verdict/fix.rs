@@ -11,10 +11,12 @@ use serde::{Deserialize, Serialize};
 
 use super::cause::{Cause, Harm};
 use super::chains::roots;
+use super::name::is_released_key_of_elections;
 use crate::checker::driver::{Faults, Run};
 use crate::invariants::Invariant;
-use crate::recording::Symptom;
+use crate::recording::contents::applies_to_elections;
 use crate::recording::coverage::{Coverage, coverage_of};
+use crate::recording::{Content, Symptom};
 
 /// The highest accepted probability that the runs have missed a cause which is as frequent as before.
 const PROBABILITY_MAX: f64 = 0.01;
@@ -34,6 +36,8 @@ pub struct Observation {
     invariants: Vec<&'static str>,
     /// Those that were violated. Only the first violation of each is found.
     violated: Vec<&'static str>,
+    /// True if the Raft cannot replicate yet.
+    elects_only: bool,
     is_directed: bool,
     /// False if the driver has ended it right after the faults.
     has_recovery: bool,
@@ -83,6 +87,7 @@ impl Observation {
             is_complete,
             invariants,
             violated,
+            elects_only: coverage.is_some_and(|it| !it.expects(Content::Logs)),
             is_directed,
             has_recovery,
             has_later_error: false,
@@ -161,7 +166,17 @@ impl Baseline {
         if !self.needs_recording() {
             return run.is_complete;
         }
-        let is_checked = self.invariants.iter().all(|id| run.invariants.contains(&id.as_str()));
+        // Version 0.5.0 checked the logs even of a Raft that cannot replicate yet.
+        let is_of_elections = run.elects_only && is_released_key_of_elections(&self.key);
+        let is_needed = |id: &&String| {
+            !is_of_elections
+                || Invariant::TABLE.iter().any(|it| it.id() == *id && applies_to_elections(*it))
+        };
+        let is_checked = self
+            .invariants
+            .iter()
+            .filter(is_needed)
+            .all(|id| run.invariants.contains(&id.as_str()));
         // A cause of the same rule may be this one, in a renamed function.
         let is_renamed = run.causes.iter().any(|it| rule_of(&it.key()) == rule_of(&self.key));
         let is_clean = run.is_complete && run.causes.iter().all(|it| it.harm == Harm::Minor);
@@ -253,6 +268,24 @@ mod tests {
         let same_invariant = run([Symptom::VoteLost]);
         for run in [incomplete, unchecked, ended, same_invariant] {
             assert!(!baseline(20).is_fixed_in(&[&run; 20]));
+        }
+    }
+
+    #[test]
+    fn a_raft_that_only_elects_can_fix_only_a_stored_cause_of_its_elections() {
+        let is_fixed = |key: &str, judged: &[&'static str], elects_only| {
+            let stored = serde_json::json!({
+                "key": key, "runs": 20, "failures": 20, "invariants": ["I1", "I2", "I4", "I7"],
+            });
+            let run = Observation { invariants: judged.into(), elects_only, ..run(None) };
+            serde_json::from_value::<Baseline>(stored).unwrap().is_fixed_in(&[&run; 20])
+        };
+        for key in ["two-votes/RequestVote", "stall/votes-uncounted", "panic/ticker"] {
+            assert!(is_fixed(key, &["I1", "I2"], true), "{key}");
+            assert!(!is_fixed(key, &["I1"], true) && !is_fixed(key, &["I1", "I2"], false), "{key}");
+        }
+        for key in ["logs-differ/AppendEntries", "commit-falls", "stall/not-committed"] {
+            assert!(!is_fixed(key, &["I1", "I2"], true), "{key}");
         }
     }
 

@@ -17,6 +17,20 @@ const RELEASED_STALLS: [(&str, &str); 6] = [
     ("stall/refused-at-snapshot", "refused-unexplained"),
 ];
 
+/// The keys of version 0.5.0 whose causes can show in a run without logs. Most go on with a function.
+const RELEASED_KEYS_OF_ELECTIONS: &str = "\
+    two-leaders two-votes own-vote-given-away vote-lost term-lost term-falls no-leader \
+    endless-elections sender-does-not-lead old-term-accepted newer-term-ignored role-kept \
+    reply-hides-term vote-refused term-of-reply-ignored too-few-votes timer-not-reset panic process \
+    stall/nobody-campaigns stall/candidate-waits stall/votes-uncounted stall/votes-refused \
+    stall/votes-unanswered stall/leader-campaigns stall/leader-silent stall/follower-impatient \
+    stall/deadlock";
+
+pub(super) fn is_released_key_of_elections(key: &str) -> bool {
+    let rule = key.split('/').next();
+    RELEASED_KEYS_OF_ELECTIONS.split(' ').any(|it| it == key || Some(it) == rule)
+}
+
 impl Cause {
     /// What tells this cause from others, before and after an edit.
     pub fn key(&self) -> String {
@@ -36,7 +50,7 @@ impl Cause {
         detail.map_or_else(|| rule.clone(), |detail| format!("{rule}/{detail}"))
     }
 
-    /// Returns true for its [key](Self::key), and for one that version 0.5.0 may have given it.
+    /// Returns true for its [key](Self::key), and for one that an earlier version may have given it.
     pub fn has_key(&self, key: &str) -> bool {
         use Symptom::{AppliesBehindSnapshot, AppliesDiffer, AppliesOutOfOrder, SnapshotGoesBack};
         let is_released = match &self.signature {
@@ -52,7 +66,8 @@ impl Cause {
             ) => key == word_of(symptom),
             _ => false,
         };
-        is_released || key == self.key()
+        // Up to version 0.6.0, a key could have our name for TinyKV's `Step`.
+        is_released || key.replace("/recStep", "/Step") == self.key()
     }
 
     /// Its [key](Self::key), except that a tester's message is named after the `test` that printed it.
