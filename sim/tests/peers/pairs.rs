@@ -68,7 +68,7 @@ mod with_go {
         );
         status();
         replace_once(&source, "Follower\n\t\trf.persist()", "Follower");
-        assert_ne!(status(), "fixed");
+        assert_eq!(status(), "still there");
     }
 
     #[test]

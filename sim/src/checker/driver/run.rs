@@ -12,7 +12,7 @@ use super::protocol::{Child, Hello};
 use super::recovery::heal_and_expect;
 use super::stored::{PROGRAM, StoredRun};
 use crate::digest::fingerprint;
-use crate::recording::facts::stage_of;
+use crate::recording::facts::{has_panic, stage_of};
 use crate::recording::harm::is_harmless;
 use crate::recording::{Action, Event, Finding, Header, Line, Origin, Recording, Symptom};
 use crate::scenario::shrink::shrink;
@@ -56,7 +56,7 @@ impl Defect {
 /// A finished run of foreign peers.
 #[derive(Debug)]
 pub struct Run {
-    /// The events, up to shortly after the last violation that follows from no earlier one.
+    /// The events, up to shortly after the last failure that follows from no earlier one.
     pub recording: Recording,
     /// None if all went well.
     pub defect: Option<Defect>,
@@ -127,8 +127,10 @@ impl Run {
         let mut history = cluster.history;
         let (ending, mut longer) = (early_ending.or(found.ending), None);
         if let Some((symptom, at_us)) = ending {
-            longer = found
-                .last_root_us
+            let has_own_panic = matches!(error, Some(ChildError::Panic { .. })) && !found.can_stall;
+            let panic_us = history.events.last().filter(|_| has_own_panic).map(|last| last.at_us);
+            longer = panic_us
+                .or(found.last_root_us)
                 .filter(|_| !is_stage)
                 .map(|root_us| recording_until(&history, plan, root_us + AFTERMATH_US));
             if early_ending.is_some() {
@@ -157,7 +159,8 @@ impl Run {
         // The digest is released, so it covers only the events up to the first defect.
         let mut run = Self::finish(history, plan, defect, is_complete);
         run.stored.runs_as = release.map(String::from);
-        let shows_more = |it: &Recording| it.findings().len() > run.recording.findings().len();
+        let failures = |it: &Recording| it.findings().len() + usize::from(has_panic(it));
+        let shows_more = |it: &Recording| failures(it) > failures(&run.recording);
         let recording = longer.filter(shows_more).unwrap_or(run.recording);
         let symptoms = found.symptoms;
         Ok(Self { recording, symptoms, early_symptoms, has_recovery, has_later_error, ..run })
