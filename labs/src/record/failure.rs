@@ -7,6 +7,9 @@ use regex_lite::Regex;
 
 const LINES_MAX: usize = 24;
 const LINE_CHARS_MAX: usize = 300;
+/// A test's messages and the two accesses of a race are kept whole, unless they are endless.
+const REPORT_LINES_MAX: usize = 200;
+const REPORT_LINE_CHARS_MAX: usize = 10_000;
 
 /// Go begins a report with one of these. A stack follows.
 const CRASHES: [&str; 2] = ["panic: ", "fatal error: "];
@@ -59,8 +62,9 @@ pub(super) fn read(
 ) -> io::Result<Printed> {
     let (mut printed, mut reports, mut stack) = (Printed::default(), Vec::new(), Vec::new());
     let (mut in_report, mut in_stack, mut last) = (false, false, LastMessage::default());
+    let mut stack_max = LINES_MAX;
     for line in lines {
-        let line: String = String::from_utf8_lossy(&line?).chars().take(LINE_CHARS_MAX).collect();
+        let line = cut(&String::from_utf8_lossy(&line?), REPORT_LINE_CHARS_MAX);
         let line = match COLOUR.as_ref().filter(|_| line.contains('\x1b')) {
             Some(colour) => colour.replace_all(&line, "").into_owned(),
             None => line,
@@ -69,6 +73,10 @@ pub(super) fn read(
         let is_first_race = line.contains(RACE) && !std::mem::replace(&mut printed.has_race, true);
         if is_first_race {
             stack.clear();
+            stack_max = REPORT_LINES_MAX;
+        } else if line.starts_with("Goroutine ") || line.starts_with("======") && in_stack {
+            // The accesses have ended.
+            stack_max = LINES_MAX;
         }
         in_stack |= is_first_race || CRASHES.iter().any(|start| line.starts_with(start));
         let (is_indented, is_title) = (line.starts_with([' ', '\t']), line.starts_with("--- FAIL"));
@@ -80,14 +88,16 @@ pub(super) fn read(
             continue;
         }
         match line.find("apply error:") {
-            _ if in_stack && stack.len() < LINES_MAX => stack.push(line.trim().to_owned()),
-            _ if in_stack || reports.len() == LINES_MAX / 2 => {}
+            _ if in_stack && stack.len() < stack_max => {
+                stack.push(cut(line.trim(), LINE_CHARS_MAX))
+            }
+            _ if in_stack || reports.len() == REPORT_LINES_MAX => {}
             Some(at) => reports.push(line[at..].trim_end().to_owned()),
             None if in_report => reports.push(line.trim().to_owned()),
             None => {}
         }
         if !in_report && !in_stack {
-            last.add(&line);
+            last.add(&cut(&line, LINE_CHARS_MAX));
         }
     }
     // The stacks after a timeout begin with those of Go's own package `testing`.
@@ -100,6 +110,10 @@ pub(super) fn read(
     let lines = if printed.has_race { [stack, reports] } else { [reports, stack] }.concat();
     printed.excerpt = lines.join("\n");
     Ok(printed)
+}
+
+fn cut(text: &str, chars: usize) -> String {
+    text.chars().take(chars).collect()
 }
 
 #[cfg(test)]
@@ -150,6 +164,18 @@ mod tests {
     fn a_long_stack_is_cut() {
         let output = format!("panic: boom\n{}", "frame\n".repeat(1000));
         assert_eq!(read(output.as_bytes(), "TestA").unwrap().excerpt.lines().count(), LINES_MAX);
+    }
+
+    #[test]
+    fn a_long_message_and_both_accesses_of_a_race_are_kept_whole() {
+        let message = format!("a.go:1: got {}, want 1{}", "0".repeat(2000), "\n+entry".repeat(50));
+        let output = format!("    {}\n", message.replace('\n', "\n        "));
+        assert_eq!(read(output.as_bytes(), "TestA").unwrap().excerpt, message);
+
+        let frames = "f()\na.go:1\n".repeat(20);
+        let race = format!("{RACE}\nRead at 0x1:\n{frames}Previous write at 0x1:\n{frames}");
+        let output = format!("{race}Goroutine 7 (running) created at:\n{frames}");
+        assert_eq!(read(output.as_bytes(), "TestA").unwrap().excerpt, race.trim_end());
     }
 
     #[test]

@@ -1,83 +1,135 @@
-//! The few lines about a cause that `check` shows without `-v`.
+//! What `check` says about a cause without `-v`.
 
-use raft_labs::label_of;
+use raft_labs::{is_of_tester, label_of};
 use raft_sim::TextStyle;
-use raft_sim::internal::go_test::first_own_line;
+use raft_sim::internal::go_test::{accesses_of_race, first_message, first_own_line, function_in};
 use raft_sim::internal::verdict::{Cause, Harm, Signature};
 use raft_sim::internal::{
-    FailedAssertion, advice_after_facts, failed_assertion, quoted_facts, raftstore_findings,
-    stall_in,
+    FailedAssertion, Quote, advice_after_facts, blame_for, failed_assertion, quoted_facts,
+    raftstore_findings, stall_in,
 };
 use raft_sim::recording::Recording;
 
+use crate::findings::request_lines;
+
 const STYLE: TextStyle = TextStyle::English;
+const SLOW_TEST: &str = "if the test is only slow, raise its limit with a longer --time";
 
 pub(crate) struct Excerpt {
     /// As the saved run shows it.
     pub(crate) cause: Cause,
+    pub(crate) headline: String,
     pub(crate) facts: Vec<String>,
+    /// The source lines that the facts name.
+    pub(crate) quotes: Vec<Quote>,
+    /// Further facts, for which a small screen has no room.
+    pub(crate) background: Vec<String>,
     pub(crate) advice: Option<String>,
     /// Set if the cause is the failure of a unit test.
     pub(crate) assertion: Option<FailedAssertion>,
 }
 
-const SLOW_TEST: &str = "if the test is only slow, raise its limit with a longer --time";
-
 impl Excerpt {
-    /// `failure` is what the test or the program has printed. Its first line is the cause's headline.
+    /// `failure` is what the test or the program has printed. It begins with the cause's headline, or
+    /// with the test's own log.
     pub(crate) fn new(cause: &Cause, recording: Option<&Recording>, failure: Option<&str>) -> Self {
-        let (facts, advice) = recording.and_then(|it| explanation(cause, it)).unzip();
-        let assertion = recording.and_then(failed_assertion).filter(|_| facts.is_none());
-        let facts = facts.unwrap_or_else(|| match &assertion {
-            // Later lines of the output are about other assertions.
-            Some(assertion) if cause.is_unit_test() => {
-                let is_timeout = assertion.message.starts_with("panic: ");
-                let place = assertion.quote.iter().filter(|_| is_timeout);
-                let place = place.map(|it| format!("still running at {}", it.place()));
-                let has_short_limit = match &cause.signature {
-                    Signature::UnitTest(name) => label_of(name).is_some(),
-                    _ => false,
-                };
-                let hint = (is_timeout && has_short_limit).then(|| SLOW_TEST.to_owned());
-                place.chain(hint).chain(after_headline(&assertion.message)).collect()
+        let (headline, failure) = (cause.headline().into(), failure.unwrap_or_default());
+        let (facts, quotes, background, advice, assertion) = Default::default();
+        let mut excerpt =
+            Self { cause: cause.clone(), headline, facts, quotes, background, advice, assertion };
+        if recording.and_then(|it| excerpt.add_explanation(it)).is_none() {
+            excerpt.assertion = recording.and_then(failed_assertion);
+            match cause.signature {
+                Signature::Race(_) => excerpt.add_accesses(failure),
+                Signature::Message(_) | Signature::UnitTest(_) => excerpt.add_message(failure),
+                _ => excerpt.facts = after_headline(failure.lines()),
             }
-            _ => after_headline(failure.unwrap_or_default()),
+        }
+        excerpt
+    }
+
+    /// Adds the facts and the advice that a recording has for the cause. None if it has none.
+    fn add_explanation(&mut self, recording: &Recording) -> Option<()> {
+        let timed = |at_us, fact: &str| format!("{}  {fact}", recording.time(at_us, STYLE));
+        match (&self.cause.signature, self.cause.harm, stall_in(recording)) {
+            (Signature::Raftstore(rule), ..) => {
+                let finding =
+                    raftstore_findings(recording).into_iter().find(|it| it.rule == *rule)?;
+                self.facts.push(timed(finding.moment.at_us, finding.facts));
+                self.advice = Some(rule.advice(STYLE).into());
+            }
+            (Signature::Stall(_) | Signature::WrongMessage(..), Harm::NoProgress, Some(stall)) => {
+                let row = &stall.rows[stall.chosen];
+                self.advice = Some(row.explanation(recording, STYLE)?.advice);
+                self.facts = row.facts_with_places(recording);
+                self.quotes.extend(row.quoted(recording).into_iter().map(|(_, quote)| quote));
+            }
+            _ => {
+                let finding = recording.findings().get(self.cause.finding?)?;
+                for fact in quoted_facts(recording, finding) {
+                    self.facts.push(timed(fact.at_us, &fact.with_place()));
+                    self.quotes.extend(fact.quote);
+                }
+                self.background = request_lines(recording, finding);
+                self.background.extend(blame_for(recording, finding, STYLE).map(String::from));
+                self.advice = Some(advice_after_facts(recording, finding));
+            }
+        }
+        Some(())
+    }
+
+    fn add_accesses(&mut self, report: &str) {
+        for (kind, stack) in accesses_of_race(report) {
+            let mut frames = own_frames(&stack);
+            if frames.iter().any(|it| !is_of_tester(&it.file)) {
+                frames.retain(|it| !is_of_tester(&it.file));
+            }
+            let places = Vec::from_iter(frames.iter().map(Quote::place));
+            self.facts.push(match places.is_empty() {
+                true => format!("{kind} outside your lab"),
+                false => format!("{kind} at {}", places.join(", called from ")),
+            });
+            self.quotes.extend(frames.into_iter().next());
+        }
+    }
+
+    fn add_message(&mut self, failure: &str) {
+        let report = &failure[failure.find(&self.headline).unwrap_or(0)..];
+        report.lines().take(1).for_each(|whole| self.headline = whole.into());
+        let Signature::UnitTest(name) = &self.cause.signature else {
+            return self.facts = after_headline(report.lines());
+        };
+        if let Some(timeout) =
+            self.assertion.as_ref().filter(|it| it.message.starts_with("panic: "))
+        {
+            self.facts
+                .extend(timeout.quote.iter().map(|it| format!("still running at {}", it.place())));
+            self.facts.extend(label_of(name).map(|_| SLOW_TEST.into()));
+        }
+        // Later messages are about other assertions.
+        self.facts.extend(match self.assertion {
+            Some(_) => after_headline(first_message(report)),
+            None => after_headline(report.lines()),
         });
-        Self { cause: cause.clone(), facts, advice, assertion }
     }
 }
 
 /// The lines of a failure after its first. Of a stack, only the lab's own frames remain.
-fn after_headline(failure: &str) -> Vec<String> {
-    let lines = Vec::from_iter(failure.lines().skip(1).map(str::trim).filter(|it| !it.is_empty()));
+fn after_headline<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let lines = Vec::from_iter(lines.skip(1).map(str::trim).filter(|it| !it.is_empty()));
     let stack = lines.iter().position(|line| line.starts_with("goroutine "));
     let (message, stack) = lines.split_at(stack.unwrap_or(lines.len()));
-    let frame = |pair: &[&str]| {
-        // As in `6.5840/raft.(*Raft).send(0xc000)`.
-        let path = pair[0].strip_suffix(')')?.rsplit_once('(')?.0.rsplit('/').next()?;
-        let function = path.split('.').skip(1).find(|part| !part.starts_with('('))?;
-        Some(format!("{}, in {}", first_own_line(pair[1])?, function.replace("recStep", "Step")))
-    };
-    message.iter().map(|line| (*line).into()).chain(stack.windows(2).filter_map(frame)).collect()
+    let frames = own_frames(stack).into_iter().map(|frame| frame.place());
+    message.iter().map(|line| (*line).into()).chain(frames).collect()
 }
 
-/// The facts and the advice that a recording has for a cause.
-fn explanation(cause: &Cause, recording: &Recording) -> Option<(Vec<String>, String)> {
-    let timed = |at_us, fact: &str| format!("{}  {fact}", recording.time(at_us, STYLE));
-    match (&cause.signature, cause.harm, stall_in(recording)) {
-        (Signature::Raftstore(rule), ..) => {
-            let finding = raftstore_findings(recording).into_iter().find(|it| it.rule == *rule)?;
-            Some((vec![timed(finding.moment.at_us, finding.facts)], rule.advice(STYLE).into()))
-        }
-        (Signature::Stall(_) | Signature::WrongMessage(..), Harm::NoProgress, Some(stall)) => {
-            let row = &stall.rows[stall.chosen];
-            Some((row.facts_with_places(recording), row.explanation(recording, STYLE)?.advice))
-        }
-        _ => {
-            let finding = recording.findings().get(cause.finding?)?;
-            let facts = quoted_facts(recording, finding).into_iter();
-            let facts = facts.map(|fact| timed(fact.at_us, &fact.with_place()));
-            Some((facts.collect(), advice_after_facts(recording, finding)))
-        }
-    }
+/// Go writes each frame in two lines: the call, and its place.
+fn own_frames(stack: &[&str]) -> Vec<Quote> {
+    let frame = |pair: &[&str]| {
+        let function = function_in(pair[0]).filter(|_| pair[0].ends_with(')'))?;
+        let (file, number) = first_own_line(pair[1])?.rsplit_once(':')?;
+        let (number, functions) = (number.parse().ok()?, vec![function.into()]);
+        Some(Quote { file: file.into(), number, functions, around: Vec::new() })
+    };
+    stack.windows(2).filter_map(frame).collect()
 }

@@ -102,11 +102,7 @@ fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
         out.say(&printable(&format!("{:>10}  {text}", recording.time(at_us, STYLE))));
         quote.iter().for_each(|quote| say_quote(quote, out));
     }
-    if let Some(clients) =
-        client_finding(recording, finding).filter(|_| finding.symptom != Symptom::ClientWaits)
-    {
-        say_requests(recording, &clients, out);
-    }
+    request_lines(recording, finding).iter().for_each(|line| out.say(&printable(line)));
     blame_for(recording, finding, STYLE).into_iter().for_each(|blame| out.say(blame));
     if stage_of_broken_task(recording, finding).is_none() {
         out.say(&format!("Invariant: {}", finding.violation.invariant.statement()));
@@ -135,21 +131,28 @@ fn needed(clients: &ClientFinding) -> impl Iterator<Item = &TiedRequest> {
     clients.requests.iter().filter(|tied| !tied.is_context)
 }
 
-fn say_requests(recording: &Recording, clients: &ClientFinding, out: &Output) {
-    out.say(&format!("Requests involved ({} of {}):", needed(clients).count(), clients.all));
-    for tied in needed(clients) {
+/// The requests of clients that a finding is about, as the lines of a table.
+pub(crate) fn request_lines(recording: &Recording, finding: &Finding) -> Vec<String> {
+    let clients = client_finding(recording, finding);
+    let Some(clients) = clients.filter(|_| finding.symptom != Symptom::ClientWaits) else {
+        return Vec::new();
+    };
+    let mut lines =
+        vec![format!("Requests involved ({} of {}):", needed(&clients).count(), clients.all)];
+    for tied in needed(&clients) {
         let (request, from) = (&tied.request, recording.time(tied.asked.at_us, STYLE));
         let (to, answer) = match &tied.answer {
             Some((at, answer)) => (recording.time(at.at_us, STYLE), answer.text(request)),
             None => ("the end".into(), "no reply".into()),
         };
         let client = request.client;
-        out.say(&printable(&format!("{from:>10} to {to}  client {client}: {request} -> {answer}")));
+        lines.push(format!("{from:>10} to {to}  client {client}: {request} -> {answer}"));
         let in_logs = tied.in_logs(STYLE);
         if !in_logs.is_empty() {
-            out.say(&format!("{INDENT}{in_logs}"));
+            lines.push(format!("{INDENT}{in_logs}"));
         }
     }
+    lines
 }
 
 fn request_json(tied: &TiedRequest) -> Value {

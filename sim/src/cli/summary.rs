@@ -102,7 +102,7 @@ pub(crate) struct Summary {
     pub(crate) not_done: Vec<Gap>,
     /// Why searches have ended before they could find further causes.
     pub(crate) early_ends: Vec<String>,
-    /// The tests have run without a recorder, so the verdict is the tester's.
+    /// No invariant could be checked, as in tests without a recorder, so the verdict is the tester's.
     pub(crate) is_unrecorded: bool,
     /// The names for the files of some causes.
     pub(crate) file_stems: Vec<(Signature, String)>,
@@ -173,21 +173,27 @@ impl Summary {
         self.not_done.extend(reasons.into_iter().flatten().map(Gap::Other));
     }
 
+    /// The words that follow a verdict which is only the tester's.
+    pub(crate) fn judge(&self) -> &'static str {
+        if self.is_unrecorded { " (course tests only)" } else { "" }
+    }
+
     /// Prints the summary. `extent` ends the line of a pass.
     pub(crate) fn conclude(self, are_all_in_full: bool, extent: &str, out: &Output) -> Conclusion {
+        let judge = self.judge();
         let Self { runs, causes, coverage, not_done, early_ends, is_unrecorded, packages, .. } =
             self;
         let (groups, packages) = (causes.by_harm(), packages.join(" and "));
         let failure = groups.first().map(|it| it.failure);
-        let (verdict, judge) = match is_unrecorded {
-            true => (Verdict::of_tester(runs, failure, not_done), " (course tests only)"),
-            false => (Verdict::of_runs(failure, &coverage, not_done), ""),
+        let verdict = match is_unrecorded {
+            true => Verdict::of_tester(runs, failure, not_done),
+            false => Verdict::of_runs(failure, &coverage, not_done),
         };
         out.say("");
         match coverage.met.events {
             _ if is_unrecorded => out.say(&printable(&format!(
-                "checked: package {packages}, using only its own tests. Nothing was recorded, so \
-                 the verdict comes from the tester and no Raft invariants were checked"
+                "checked: package {packages}, using only its own tests. The verdict comes from the \
+                 tester, and no Raft invariants were checked"
             ))),
             0 => out.say(
                 "checked: only the tests' own assertions, because no Raft activity was recorded",
@@ -251,8 +257,9 @@ fn say_causes(
         let stem = stems.iter().find(|it| it.0 == group.cause.signature).map(|it| &*it.1);
         let Reported { file, mut json, excerpt } =
             group.example.report(group, stem, is_in_full, out);
-        let excerpt = excerpt.unwrap_or_else(|| Excerpt::new(&group.cause, None, None));
+        let mut excerpt = excerpt.unwrap_or_else(|| Excerpt::new(&group.cause, None, None));
         let then = consequences.first().map(|worst| format!("Worst consequence: {worst}"));
+        excerpt.background.extend(then.clone());
         if is_in_full {
             then.iter().for_each(|then| out.say(&printable(then)));
         } else {

@@ -1,7 +1,7 @@
 //! Tells one failure of a test from another, by the text that reports it.
 
 use super::complaint::shows_wrong_data;
-use super::line::{FATAL_ERROR, RACE, TIMEOUT, begins_crash};
+use super::line::{FATAL_ERROR, RACE, TIMEOUT, begins_crash, begins_with_place};
 
 /// So many words tell a message from the others. Later ones are often values.
 const WORDS_OF_MESSAGE: usize = 5;
@@ -63,4 +63,30 @@ pub fn own_lines(stack: &str) -> impl Iterator<Item = &str> {
 /// The first of [`own_lines`].
 pub fn first_own_line(stack: &str) -> Option<&str> {
     own_lines(stack).next()
+}
+
+/// The function in the line above a place of a stack, as `send` in `raft.(*Raft).send.func1(0xc000)`.
+pub fn function_in(call: &str) -> Option<&str> {
+    let path = call.rsplit_once('(')?.0.rsplit('/').next()?;
+    path.split('.').skip(1).find(|part| !part.starts_with('('))
+}
+
+/// The lines of the first message in a test's report.
+pub fn first_message(report: &str) -> impl Iterator<Item = &str> {
+    let goes_on = |line: &&str| !begins_with_place(line) && !begins_crash(line);
+    report.lines().take(1).chain(report.lines().skip(1).take_while(goes_on))
+}
+
+/// The two accesses of a race, each with its kind, such as `Previous write`, and its stack.
+pub fn accesses_of_race(report: &str) -> Vec<(&str, Vec<&str>)> {
+    let mut accesses = Vec::new();
+    for line in report.lines().take_while(|line| !line.starts_with("Goroutine ")) {
+        match (line.split_once(" at 0x"), accesses.last_mut()) {
+            (Some((kind, _)), _) if line.ends_with(':') => accesses.push((kind, Vec::new())),
+            (_, Some((_, stack))) => stack.push(line),
+            _ => {}
+        }
+    }
+    accesses.truncate(2);
+    accesses
 }

@@ -90,7 +90,7 @@ fn is_summary(line: &str, result: &str) -> bool {
 }
 
 /// Returns true for `config.go:5: no leader`.
-fn begins_with_place(text: &str) -> bool {
+pub(super) fn begins_with_place(text: &str) -> bool {
     let place = text.split_whitespace().next().and_then(|word| word.split_once(".go:"));
     place.and_then(|(_, line)| line.strip_suffix(':')).is_some_and(is_number)
 }

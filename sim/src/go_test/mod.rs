@@ -16,6 +16,8 @@ mod line;
 mod output;
 
 pub use self::complaint::{Complaint, complaints_in, shows_wrong_data};
-pub use self::failure::{Failure, first_own_line, may_be_stall, own_lines};
+pub use self::failure::{
+    Failure, accesses_of_race, first_message, first_own_line, function_in, may_be_stall, own_lines,
+};
 pub use self::line::{TestLine, begins_crash, output_of_event};
 pub use self::output::failure_in;

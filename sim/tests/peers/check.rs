@@ -13,6 +13,11 @@ const COMMITS_OLD_TERM: Edit = (
     "rf.isMajority(copies) && rf.entry(index).Term == rf.currentTerm {",
     "rf.isMajority(copies) {",
 );
+const READS_WITHOUT_LOCK: Edit = (
+    "raft.go",
+    "rf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\treturn rf.currentTerm,",
+    "return rf.currentTerm,",
+);
 const CAUSE: &str = "old-term-committed/commitTo";
 const RECORDING: &str = "recordings/old-term-committed.commitTo.jsonl";
 const FIND: &str = "check src/raft --run ^old-entries$";
@@ -40,7 +45,7 @@ pub(super) fn statuses(result: &Value) -> Vec<(&str, &str)> {
 #[track_caller]
 pub(super) fn assert_last_screen_fits(text: &str) -> &str {
     let screen = text.split_once("\n\n").unwrap().1;
-    let is_narrow = screen.lines().all(|it| it.chars().count() <= 80);
+    let is_narrow = text.lines().all(|it| it.chars().count() <= 80);
     assert!(screen.lines().count() < 24 && is_narrow, "{text}");
     screen
 }
@@ -178,11 +183,52 @@ mod with_go {
     #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn a_data_race_is_a_cause_and_its_report_fits_a_small_terminal() {
-        let locked = "rf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\treturn rf.currentTerm,";
-        let folder = lab(&[("raft.go", locked, "return rf.currentTerm,")]);
+        let folder = lab(&[READS_WITHOUT_LOCK]);
         let text = folder.run("check src/raft --run Election --count 1", 1);
-        assert_has(&text, &["race/", "3A 2/2"]);
-        assert_last_screen_fits(&text);
+        let screen = assert_last_screen_fits(&text);
+        assert_has(screen, &["race/", "3A 2/2", "3A with -race", "in GetState", "= Previous "]);
+        assert_has(&text, &["| return rf.currentTerm,", "rite at raft/"]);
+        assert!(!text.contains("0x"), "{text}");
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_cause_that_fails_a_test_is_explained_before_a_race() {
+        let never_applies =
+            ("raft.go", "rf.applyCh <- message", "if rf.me < 0 { rf.applyCh <- message }");
+        let text = lab(&[READS_WITHOUT_LOCK, never_applies])
+            .run("check src/raft --run Election|BasicAgree --count 1", 1);
+        let (explained, others) =
+            assert_last_screen_fits(&text).split_once("Other causes").unwrap();
+        assert_has(explained, &["stall/not-applied", "fails TestBasicAgree3B"]);
+        assert_has(others, &["race/", "raft-sim open recordings/stall."]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_thread_that_waits_for_its_own_lock_is_reported_before_any_test_runs() {
+        let again = "rf.mu.Lock() // again";
+        let folder = lab(&[]);
+        replace_once(
+            &folder.file("src/raft/raft.go"),
+            "var buffer",
+            &format!("{again}\nvar buffer"),
+        );
+        let text = folder.run("check src/raft --run ^quiet$|Initial --count 1 -v", 1);
+        assert_has(text.split_once("raft-sim stress").unwrap().0, &["stall/deadlock"]);
+        let text = folder.run("check src/raft --run ^quiet$ --count 1", 1);
+        assert_has(assert_last_screen_fits(&text), &[again, "in persist", "acquired the lock"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_cause_that_a_release_has_stored_in_part_a_can_be_fixed_there() {
+        let folder = lab(&[]);
+        let known = include_str!("../../../tests/samples/0.5.0/known-cause-of-part-a.json");
+        fs::create_dir_all(folder.file("recordings/known")).unwrap();
+        fs::write(folder.file("recordings/known/two-votes.RequestVote.json"), known).unwrap();
+        let result = folder.result("check src/raft --part A --run two-votes", 0);
+        assert_eq!(statuses(&result), [("two-votes/RequestVote", "fixed")]);
     }
 
     #[test]
@@ -228,6 +274,20 @@ mod with_go {
         )
         .unwrap();
         assert_eq!(statuses(&folder.result("check src/raft --part A --count 1", 3)), []);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_deadlock_that_follows_from_our_start_gets_no_verdict() {
+        let folder = lab(&[(
+            "election.go",
+            "func (rf *Raft) startElection() {",
+            "var isReady bool\nfunc (rf *Raft) startElection() {\nif !isReady { make(chan int) <- 0 }",
+        )]);
+        let test = "package raft\nfunc init() { isReady = true }\n";
+        fs::write(folder.file("src/raft/ready_test.go"), test).unwrap();
+        let text = folder.run("check src/raft --part A --count 1", 3);
+        assert!(!text.contains("deadlock"), "{text}");
     }
 
     #[test]

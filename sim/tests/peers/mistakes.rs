@@ -9,8 +9,8 @@ use raft_sim::internal::{features_of, needs_of, scenarios_for};
 use raft_sim::recording::Symptom;
 
 use crate::copy::{copy_lab, replace_once};
-use crate::peers::Folder;
 use crate::peers::variants::program;
+use crate::peers::{Folder, assert_check_quotes_as_play_does};
 
 pub(super) const LABS: [&str; 2] = ["mit", "tinykv"];
 
@@ -131,6 +131,18 @@ mod with_go {
 
 mod with_go_long {
     use super::*;
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
+    fn check_quotes_each_line_of_a_mistake_that_play_quotes() {
+        for lab in LABS {
+            for (mistake, scenario, _) in mistakes(lab) {
+                let folder = Folder::new();
+                let raft = copy_lab(lab, Some(mistake), folder.0.path());
+                assert_check_quotes_as_play_does(&raft, ".", scenario);
+            }
+        }
+    }
 
     #[test]
     #[ignore = "needs Go: cargo xtask test long-labs"]

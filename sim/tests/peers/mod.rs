@@ -1,6 +1,7 @@
 //! `raft-sim peers`, from outside. The children are the Python example and the Rafts of `tests/labs`.
 
 mod bad_children;
+mod begun;
 mod check;
 mod example;
 mod key_value;
@@ -18,7 +19,7 @@ mod variants;
 mod verdicts;
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
@@ -91,4 +92,21 @@ fn assert_has(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "{part:?} is missing in:\n{text}");
     }
+}
+
+/// Asserts that `check` fails in this scenario, and quotes each line that `play` quotes of its cause.
+#[track_caller]
+fn assert_check_quotes_as_play_does(folder: &Path, raft: &str, scenario: &str) {
+    let run = |args: &[&str]| {
+        output(Command::new(env!("CARGO_BIN_EXE_raft-sim")).current_dir(folder).args(args), 1)
+    };
+    let text = run(&["check", raft, "--run", &format!("^{scenario}$"), "--count", "3"]);
+    let played =
+        run(&["play", text.split_whitespace().rfind(|it| it.ends_with(".jsonl")).unwrap()]);
+    // `check` wraps long lines.
+    let unspaced = |text: &str| String::from_iter(text.split_whitespace());
+    for code in played.lines().filter_map(|line| line.trim().strip_prefix("| ")) {
+        assert!(unspaced(&text).contains(&unspaced(code)), "{code:?} is missing in:\n{text}");
+    }
+    check::assert_last_screen_fits(&text);
 }

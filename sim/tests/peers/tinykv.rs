@@ -5,7 +5,7 @@ use std::process::Command;
 use raft_labs::{ChildProgram, Lab};
 use raft_sim::foreign::{Plan, Program, Run};
 
-use crate::peers::{assert_has, output};
+use crate::peers::{assert_check_quotes_as_play_does, assert_has, output};
 use crate::student::Student;
 
 impl Student {
@@ -20,10 +20,9 @@ impl Student {
 #[track_caller]
 fn assert_found(mistakes: &[(&str, &str, &[&str])]) {
     for (mistake, scenario, parts) in mistakes {
-        assert_has(
-            &Student::new("tinykv", Some(mistake)).peers(&format!("--scenario {scenario}"), 1),
-            parts,
-        );
+        let student = Student::new("tinykv", Some(mistake));
+        assert_has(&student.peers(&format!("--scenario {scenario}"), 1), parts);
+        assert_check_quotes_as_play_does(&student.repository(), "raft", scenario);
     }
 }
 

@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"strings"
 	"testing"
 
 	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
@@ -28,5 +29,16 @@ func TestUnitLead2AA(t *testing.T) {
 	cluster.peers[3].tick()
 	if lead != 2 {
 		t.Fatalf("got %d, want 2", lead)
+	}
+}
+
+func TestOnePeer2AB(t *testing.T) {
+	leader := newRaft(newTestConfig(1, NewMemoryStorage()))
+	leader.becomeCandidate()
+	leader.becomeLeader()
+	leader.Step(proposal(1, "x=1"))
+	if match := leader.Prs[1].Match; match != 2 {
+		t.Errorf("got %d%s, want 2\n%s-last entry", match, strings.Repeat(" 0", 900), strings.Repeat("+entry\n", 30))
+		t.Error("a later message")
 	}
 }

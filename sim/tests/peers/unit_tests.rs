@@ -86,6 +86,35 @@ mod with_go {
         let parts = ["TestUnitCommit2AB", "got 2, want 1", "commitTo"];
         assert_has(text.split_once("two-votes").unwrap().0, &parts);
         assert_has(assert_last_screen_fits(&text), &[&parts[..], &["two-votes"]].concat());
+        assert_has(&text, &["votes twice", "Where to look", "recordings/two-votes."]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_test_of_one_peer_shows_its_whole_message_and_prs_and_can_pass() {
+        let (own_match, check) = ("r.Prs[r.id].Match = l.LastIndex()", "check raft --run OnePeer");
+        let folder = lab(&[("replication.go", own_match, "// no match")]);
+        let text = folder.run(check, 1);
+        assert_has(&text, &["want 2", "-last entry", "Prs {1: Match 0 Next 1, 2: Match 0"]);
+        assert!(!text.contains("a later message"), "{text}");
+        assert_last_screen_fits(&text);
+        replace_once(&folder.file("raft/replication.go"), "// no match", own_match);
+        let result = folder.result(check, 0);
+        assert_eq!(statuses(&result), [("test/TestOnePeer2AB", "fixed")]);
+        assert_eq!(result["covered"]["recorded"], false);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_panic_in_step_has_that_name_and_is_known_by_its_released_key() {
+        let (good, bad) = ("r.campaign()", "r.msgs[9].To++");
+        let (folder, check) = (lab(&[("raft.go", good, bad)]), "check raft --run UnitLead");
+        let result = folder.result(check, 1);
+        assert_eq!(statuses(&result), [("panic/Step", "new")]);
+        assert!(!result.to_string().contains("recStep"), "{result}");
+        let file = folder.file("recordings/known/panic.Step.json");
+        replace_once(&file, r#""key": "panic/Step""#, r#""key": "panic/recStep""#);
+        assert_eq!(statuses(&folder.result(check, 1)), [("panic/Step", "still there")]);
     }
 
     #[test]

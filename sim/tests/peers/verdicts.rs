@@ -3,7 +3,7 @@
 use std::fs;
 
 use crate::copy::{copy_lab, replace_once};
-use crate::peers::{Folder, assert_has};
+use crate::peers::{Folder, assert_check_quotes_as_play_does, assert_has};
 
 /// A file of the Raft, a text in it, and the text that replaces it.
 pub(crate) type Edit<'a> = (&'a str, &'a str, &'a str);
@@ -24,7 +24,9 @@ pub(crate) fn rename(folder: &Folder, old: &str, new: &str) {
 
 #[track_caller]
 fn assert_finds(scenario: &str, edits: &[Edit<'_>], parts: &[&str]) {
-    assert_has(&lab(edits).text(&["src/raft", "--scenario", scenario], 1), parts);
+    let folder = lab(edits);
+    assert_has(&folder.text(&["src/raft", "--scenario", scenario], 1), parts);
+    assert_check_quotes_as_play_does(folder.0.path(), "src/raft", scenario);
 }
 
 #[test]

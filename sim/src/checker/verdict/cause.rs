@@ -20,6 +20,8 @@ const STYLE: TextStyle = TextStyle::English;
 /// So many lines of a stack tell two panics apart. Outer ones only say how the same
 /// faulty caller was reached.
 const FRAMES_COMPARED: usize = 3;
+/// Causes are listed in a line each, and a test's message may be a dump of many entries.
+const MESSAGE_CHARS_MAX: usize = 300;
 
 /// How much a failure hurts the users of a cluster, from the worst to the least.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -90,6 +92,8 @@ pub struct Cause {
     pub line: String,
     /// The source line that did it.
     pub quote: Option<Quote>,
+    /// True for a deadlock in which a thread waits for a lock that it holds itself.
+    pub is_self_deadlock: bool,
     /// The symptom of its finding.
     pub(super) symptom: Option<Symptom>,
     /// The number of the event in which that showed.
@@ -142,7 +146,8 @@ impl Cause {
     }
 
     fn new(signature: Signature, harm: Harm, line: String) -> Self {
-        Self { signature, harm, finding: None, line, quote: None, symptom: None, event: None }
+        let (finding, quote, is_self_deadlock, symptom, event) = Default::default();
+        Self { signature, harm, finding, line, quote, is_self_deadlock, symptom, event }
     }
 
     fn at(signature: Signature, harm: Harm, headline: &str, quote: Option<Quote>) -> Self {
@@ -158,6 +163,11 @@ impl Cause {
     /// True if it is a failed unit test, of which one bug may have many.
     pub fn is_unit_test(&self) -> bool {
         matches!(self.signature, Signature::UnitTest(_))
+    }
+
+    /// True if Go's race detector has found it.
+    pub fn is_race(&self) -> bool {
+        matches!(self.signature, Signature::Race(_))
     }
 
     /// Its line without the place of its quote.
@@ -185,6 +195,7 @@ impl Cause {
             },
             harm: Harm::of(recording, finding),
             finding: Some(position),
+            is_self_deadlock: false,
             symptom: Some(finding.symptom),
             event: Some(finding.moment().events),
             line: with_place(&headline, quote.as_ref()),
@@ -208,10 +219,11 @@ impl Cause {
         let explanation = row.explanation(recording, STYLE);
         let headline = explanation.map_or_else(|| stall.headline(STYLE), |it| it.headline);
         let quote = row.main_quote(recording);
-        Some(
-            Self::at(Signature::Stall(diagnosis), Harm::NoProgress, &headline, quote)
-                .traced_to(wrong_message_behind_stall(recording), recording),
-        )
+        let cause = Self {
+            is_self_deadlock: row.is_self_deadlock(recording),
+            ..Self::at(Signature::Stall(diagnosis), Harm::NoProgress, &headline, quote)
+        };
+        Some(cause.traced_to(wrong_message_behind_stall(recording), recording))
     }
 
     fn of_panic(recording: &Recording) -> Option<Self> {
@@ -276,7 +288,8 @@ impl Cause {
             go_test::Failure::Message(words) => {
                 let is_wrong = go_test::shows_wrong_data(output);
                 let harm = if is_wrong { Harm::WrongResult } else { Harm::NoProgress };
-                Self::new(Signature::Message(words), harm, first_line(output).into())
+                let line = first_line(output).chars().take(MESSAGE_CHARS_MAX).collect();
+                Self::new(Signature::Message(words), harm, line)
             }
         }
     }
@@ -295,11 +308,7 @@ fn panic_at(places: &[impl AsRef<str>]) -> Signature {
 fn frame_at(place: &str, stack: &str) -> Option<Quote> {
     let (file, number) = place.rsplit_once(':')?;
     let above = stack.lines().take_while(|line| go_test::first_own_line(line) != Some(place));
-    // As in `6.5840/raft.(*Raft).send.func1(0xc000)`.
-    let function = above.last().and_then(|call| {
-        let path = call.rsplit_once('(')?.0.rsplit('/').next()?;
-        path.split('.').skip(1).find(|part| !part.starts_with('(')).map(String::from)
-    });
+    let function = above.last().and_then(go_test::function_in).map(String::from);
     let (number, functions) = (number.parse().ok()?, Vec::from_iter(function));
     Some(Quote { file: file.into(), number, functions, around: Vec::new() })
 }

@@ -59,7 +59,7 @@ pub(crate) struct CheckArgs {
     /// Specify a Raft field that was not detected automatically, such as vote=favourite
     #[arg(long = "field", value_name = "PART=NAME")]
     pub(crate) fields: Vec<FieldName>,
-    /// Open the first failed unit test, or else the most severe cause, in a browser when done
+    /// Open the cause that the last screen explains in a browser when done
     #[arg(long)]
     pub(crate) open: bool,
     /// Output folder for recordings and the known causes that the next check retries

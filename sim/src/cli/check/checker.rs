@@ -63,6 +63,8 @@ impl<'a> Checker<'a> {
         let mut summary = Summary::heard_by(tracker.clone());
         summary.add_gaps([refusal]);
         let searches = Search::all(code, args.search_time());
+        tracker.borrow_mut().has_cluster_tests =
+            searches.iter().any(|it| it.command == Command::Stress && !it.is_of_unit_tests);
         let (retried, results, stops, listed, race_obstacle) = Default::default();
         Self {
             args,
@@ -240,11 +242,13 @@ impl<'a> Checker<'a> {
             Ok(None) => {}
             Ok(Some(_)) if command == Command::Race => {}
             Ok(Some(mut json)) => {
-                // The unit tests and those of the raftstore have one recorder.
-                if !(self.searches[at].is_of_unit_tests && self.code.progress.has(Part::Raftstore))
-                {
-                    self.summary.not_done.extend(Gap::all_in(&self.summary.coverage));
+                let mut gaps = Gap::all_in(&self.summary.coverage);
+                if self.searches[at].is_of_unit_tests {
+                    // The tests of the raftstore have the same recorder.
+                    let has_raftstore = self.code.progress.has(Part::Raftstore);
+                    gaps.retain(|gap| !has_raftstore && !is_usual_in_unit_tests(gap));
                 }
+                self.summary.not_done.extend(gaps);
                 json["command"] = line.into();
                 self.results.push(json);
             }
@@ -316,7 +320,7 @@ impl<'a> Checker<'a> {
         let has_run_scenarios =
             self.args.run.is_none() && tracker.runs.iter().any(|it| it.command == Command::Peers);
         if has_run_scenarios && !tracker.has_leader_in_scenarios && tracker.has_leader_in_tests {
-            self.summary.causes.retain(|cause| tracker.is_in_tests(cause));
+            self.summary.causes.retain(|cause| tracker.holds_with_any_start(cause));
             self.summary.early_ends.push(NOT_STARTED.into());
             self.summary.not_done.insert(0, Gap::Other(NOT_STARTED.into()));
         }
@@ -387,4 +391,9 @@ impl<'a> Checker<'a> {
     fn found(&self, at: usize) -> Option<Named> {
         self.tracker.borrow().found.get(at).cloned()
     }
+}
+
+/// A unit test may have one peer, or play the others itself. Its own assertions then judge it.
+fn is_usual_in_unit_tests(gap: &Gap) -> bool {
+    matches!(gap, Gap::OnePeer | Gap::NoRuleJudged)
 }

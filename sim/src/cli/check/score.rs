@@ -69,13 +69,11 @@ impl Score {
         if texts.is_empty() { "not run".into() } else { texts.join("   ") }
     }
 
-    /// What the tests say about a cause that was seen to fail `failed_test`, or none.
-    pub(super) fn effect(&self, failed_test: Option<&str>) -> String {
-        match failed_test {
-            Some(test) => format!("fails {test}"),
-            None if self.0.iter().all(|it| it.runs == 0) => "no course test ran".into(),
-            None if self.0.iter().any(|it| it.failed > 0) => "not tied to a failed test".into(),
-            None => "no course test failed".into(),
+    /// The reason why no cause fails a test. None if a test has failed.
+    pub(super) fn without_failure(&self) -> Option<&'static str> {
+        match self.0.iter().all(|it| it.runs == 0) {
+            true => Some("no course test ran"),
+            false => self.0.iter().all(|it| it.failed == 0).then_some("no course test failed"),
         }
     }
 

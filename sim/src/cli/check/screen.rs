@@ -1,12 +1,13 @@
 //! The last screen of a check. It fits a terminal of 80 × 24.
 //!
-//! It shows the first failed unit test in detail, or else the worst cause.
+//! It explains one cause. If that does not fit, its full report comes just before the screen. So does
+//! the worst diagnosis, if the screen is about a failed test.
 
 use raft_sim::TextStyle;
-use raft_sim::internal::verdict::{Cause, Presentation, Verdict};
+use raft_sim::internal::verdict::{Presentation, Verdict};
 use serde::Serialize;
 
-use super::details::details;
+use super::details::{in_full, shortened};
 use super::score::Score;
 use crate::findings::printable;
 use crate::lab::Code;
@@ -28,14 +29,25 @@ pub(super) struct Races {
     pub(super) not_checked: Option<String>,
 }
 
+/// The positions of the causes that are explained.
+pub(super) struct Explained {
+    /// On the last screen.
+    pub(super) shown: usize,
+    /// True if that one was printed in full when it was found.
+    pub(super) is_printed: bool,
+    /// Before the last screen.
+    pub(super) diagnosis: Option<usize>,
+}
+
 pub(super) struct Screen<'a> {
     pub(super) code: &'a Code,
     pub(super) conclusion: Conclusion,
     /// The names of its causes.
     pub(super) names: Vec<&'a str>,
-    /// The position of the cause that is shown in detail.
-    pub(super) shown: usize,
-    /// The run in which that was found.
+    pub(super) explained: Explained,
+    /// The words that limit a pass.
+    pub(super) extent: String,
+    /// The run in which the shown cause was found.
     pub(super) found_in: String,
     /// The scenarios that never got into their situation.
     pub(super) not_reached: Vec<String>,
@@ -56,11 +68,12 @@ impl Screen<'_> {
     pub(super) fn say(&self, is_verbose: bool, out: &Output) {
         let mut lines = [self.figures(), self.verdict(out)].concat();
         if !is_verbose {
+            self.explained.diagnosis.into_iter().for_each(|at| self.say_in_full(at, out));
+            if let Some(shown) = self.conclusion.listed.get(self.explained.shown) {
+                let rows = ROWS.saturating_sub(lines.len() + 1);
+                lines = [self.in_detail(shown, rows, out), lines].concat();
+            }
             self.say_warnings(out);
-        }
-        if let Some(shown) = self.conclusion.listed.get(self.shown).filter(|_| !is_verbose) {
-            let rows = ROWS.saturating_sub(lines.len() + 1);
-            lines = [self.in_detail(shown, rows, out), lines].concat();
         }
         out.say("");
         lines.iter().for_each(|line| out.say(line));
@@ -74,22 +87,43 @@ impl Screen<'_> {
         }
     }
 
+    fn title(&self, at: usize, remark: &str, out: &Output) -> Vec<String> {
+        let text = format!("{}: {}{remark}", self.conclusion.listed[at].harm, self.names[at]);
+        wrapped("", &text).iter().map(|line| out.paint(Colour::Red, line)).collect()
+    }
+
+    fn say_in_full(&self, at: usize, out: &Output) {
+        let Listed { excerpt, file, .. } = &self.conclusion.listed[at];
+        let mut lines = [self.title(at, "", out), in_full(excerpt, &self.code.lab)].concat();
+        lines.extend(file.as_deref().filter(|_| at != self.explained.shown).map(how_to_see));
+        lines.iter().for_each(|line| out.say(line));
+    }
+
+    /// The shown cause in at most so many rows. Prints it in full if it needs more.
     fn in_detail(&self, shown: &Listed, rows: usize, out: &Output) -> Vec<String> {
-        let Listed { harm, excerpt, failed_test, .. } = shown;
-        let title = out.paint(Colour::Red, &format!("{harm}: {}", self.names[self.shown]));
-        let effect = self.score.effect(failed_test.as_deref());
-        let effect = match failed_test {
+        let (Listed { excerpt, failed_test, .. }, at) = (shown, self.explained.shown);
+        let found_in = format!("found in {}", self.found_in);
+        let effect = match (failed_test, self.score.without_failure()) {
             _ if !excerpt.cause.is_explained() => Vec::new(),
-            Some(_) => row("This cause", &effect),
-            None => row("This cause", &format!("{effect}; found in {}", self.found_in)),
+            (Some(test), _) => row("This cause", &format!("fails {test}")),
+            (None, Some(reason)) => row("This cause", &format!("{reason}; {found_in}")),
+            (None, None) => row("This cause", &found_in),
         };
-        let details = details(excerpt, &self.code.lab, rows.saturating_sub(1 + effect.len()));
-        [vec![title], details, vec![String::new()], effect].concat()
+        let rows = rows.saturating_sub(effect.len());
+        let mut lines = [self.title(at, "", out), in_full(excerpt, &self.code.lab)].concat();
+        if lines.len() > rows {
+            if !self.explained.is_printed {
+                self.say_in_full(at, out);
+            }
+            lines = self.title(at, " (in full above)", out);
+            lines.extend(shortened(excerpt, &self.code.lab, rows.saturating_sub(lines.len())));
+        }
+        [lines, vec![String::new()], effect].concat()
     }
 
     fn other_causes(&self) -> Vec<String> {
         let all = self.conclusion.listed.iter().zip(&self.names).enumerate();
-        let others = all.filter(|(at, _)| *at != self.shown).map(|(_, it)| it);
+        let others = all.filter(|(at, _)| *at != self.explained.shown).map(|(_, it)| it);
         let (tests, causes): (Vec<_>, Vec<_>) =
             others.partition(|(it, _)| it.excerpt.cause.is_unit_test());
         let mut lines = Vec::new();
@@ -103,8 +137,10 @@ impl Screen<'_> {
                 break;
             }
             let mut text = format!("{}: {name}", cause.harm);
-            if cause.excerpt.cause.is_explained() {
-                text += &format!(" ({})", self.score.effect(cause.failed_test.as_deref()));
+            if let Some(test) = &cause.failed_test
+                && cause.excerpt.cause.is_explained()
+            {
+                text += &format!(" (fails {test})");
             }
             lines.extend(row(if at == 0 { "Other causes" } else { "" }, &text));
         }
@@ -135,15 +171,8 @@ impl Screen<'_> {
             lines.extend(titled("Not reached", &self.not_reached.join(", ")));
         }
         lines.extend(self.other_causes());
-        if let Some(file) = listed.get(self.shown).and_then(|shown| shown.file.as_deref()) {
-            let (title, text) = match file.ends_with(".jsonl") {
-                true => ("See it", format!("raft-sim open {}", quoted(file))),
-                false => ("Test output", file.into()),
-            };
-            // A command is not wrapped, so that it can be copied.
-            let line = format!("{title:14}{text}");
-            lines.push(if line.chars().count() <= COLUMNS { line } else { text });
-        }
+        let shown = listed.get(self.explained.shown);
+        lines.extend(shown.and_then(|it| it.file.as_deref()).map(how_to_see));
         lines
     }
 
@@ -154,7 +183,7 @@ impl Screen<'_> {
             Verdict::Fail(_) => {
                 vec![format!("{words}: {} in {runs}", counted_causes(&self.conclusion.listed))]
             }
-            Verdict::Pass(_) => vec![format!("{words} in {runs}{}", self.code.extent())],
+            Verdict::Pass(_) => vec![format!("{words} in {runs}{}", self.extent)],
             Verdict::Inconclusive(gaps) => gaps
                 .iter()
                 .map(|gap| format!("{words}: {}", gap.reason(TextStyle::English)))
@@ -183,8 +212,12 @@ fn row(title: &str, text: &str) -> Vec<String> {
     cut(titled(title, text), 2)
 }
 
-/// Such as `raft.go:245`. Empty if no line is known.
-pub(super) fn place_of(cause: &Cause) -> String {
-    let Some(quote) = &cause.quote else { return String::new() };
-    printable(&format!("{}:{}", quote.file.rsplit('/').next().unwrap_or_default(), quote.number))
+fn how_to_see(file: &str) -> String {
+    let (title, text) = match file.ends_with(".jsonl") {
+        true => ("See it", format!("raft-sim open {}", quoted(file))),
+        false => ("Test output", file.into()),
+    };
+    // A command is not wrapped, so that it can be copied.
+    let line = format!("{title:14}{text}");
+    if line.chars().count() <= COLUMNS { line } else { text }
 }

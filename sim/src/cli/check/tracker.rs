@@ -7,17 +7,18 @@ use std::time::Instant;
 use raft_labs::Lab;
 use raft_sim::internal::verdict::{Cause, Observation, Signature};
 
-use super::details::details;
+use super::details::{in_full, short_place};
 use super::known::{CONFIRMATIONS, Folder, Known, Reproducer, file_stem, shortened};
-use super::screen::place_of;
 use super::search::Command;
 use crate::excerpt::Excerpt;
+use crate::findings::printable;
 use crate::output::rows::{cut, wrapped};
-use crate::output::{Colour, Output, counted};
+use crate::output::{COLUMNS, Colour, Output, counted};
 use crate::summary::{Found, Listener, Outcome};
 
-/// The rows for the first failed unit test. The others get one for their message.
-const FIRST_TEST_ROWS: usize = 18;
+/// The columns of a line of progress before the name of its cause, and those for the name.
+const STATUS_COLUMNS: usize = 20;
+const NAME_COLUMNS: usize = 36;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Status {
@@ -50,6 +51,8 @@ pub(super) struct Tracker {
     pub(super) search: (Command, String),
     pub(super) has_leader_in_scenarios: bool,
     pub(super) has_leader_in_tests: bool,
+    /// False if only unit tests run. They call the Raft directly, so they cannot show that we start it wrongly.
+    pub(super) has_cluster_tests: bool,
     /// What runs now and what follows, and when its share of `--time` ends.
     pub(super) phase: (String, Option<Instant>),
     /// False if no causes are kept for the next check.
@@ -87,8 +90,7 @@ impl Run {
 impl Listener for Tracker {
     fn counts(&self, cause: &Cause) -> bool {
         // Without a recorder, a cause that is listed already would come again as a bare message.
-        let is_race = matches!(cause.signature, Signature::Race(_));
-        self.search.0 != Command::Race || is_race || self.found.is_empty()
+        self.search.0 != Command::Race || cause.is_race() || self.found.is_empty()
     }
 
     fn hear(&mut self, outcome: Outcome) {
@@ -146,6 +148,7 @@ impl Tracker {
             search: (Command::Peers, String::new()),
             has_leader_in_scenarios: false,
             has_leader_in_tests: false,
+            has_cluster_tests: true,
             phase: (String::new(), None),
             remembers: true,
             printed_tests: Vec::new(),
@@ -169,7 +172,8 @@ impl Tracker {
             Some(known) => (known.name.clone(), Status::StillThere),
             None => (self.new_name(cause), Status::New),
         };
-        self.say(status, &name, &place_of(cause));
+        let place = cause.quote.as_ref().map(short_place).unwrap_or_default();
+        self.say(status, &name, &printable(&place));
         self.found.push(Named { name, status, cause: cause.clone() });
     }
 
@@ -190,8 +194,8 @@ impl Tracker {
             self.say_line(Colour::Red, "failed", test, "");
         }
         let lines = match self.printed_tests.is_empty() {
-            true => details(excerpt, &self.lab, FIRST_TEST_ROWS),
-            false => cut(wrapped("       ", excerpt.cause.headline()), 1),
+            true => in_full(excerpt, &self.lab),
+            false => cut(wrapped("       ", &excerpt.headline), 1),
         };
         lines.iter().for_each(|line| self.out.say(line));
         self.printed_tests.push(test.clone());
@@ -199,7 +203,8 @@ impl Tracker {
 
     /// Until a scenario has a leader, we may have started the Raft wrongly.
     fn is_due(&self, cause: &Cause) -> bool {
-        self.named(cause).is_none() && (self.has_leader_in_scenarios || self.is_in_tests(cause))
+        let is_started = self.has_leader_in_scenarios || !self.has_cluster_tests;
+        self.named(cause).is_none() && (is_started || self.holds_with_any_start(cause))
     }
 
     /// A second panic in one function gets a number.
@@ -221,8 +226,15 @@ impl Tracker {
         self.runs.iter().any(|run| run.outcome.observation.shows(&known.baseline.key))
     }
 
-    pub(super) fn is_in_tests(&self, cause: &Cause) -> bool {
-        self.runs.iter().any(|run| run.command != Command::Peers && run.has(&cause.signature))
+    /// Returns true if a wrong start of the Raft cannot be the reason for the cause.
+    pub(super) fn holds_with_any_start(&self, cause: &Cause) -> bool {
+        cause.is_self_deadlock
+            || self.is_found_by(Command::Stress, cause)
+            || self.is_found_by(Command::Race, cause)
+    }
+
+    pub(super) fn is_found_by(&self, command: Command, cause: &Cause) -> bool {
+        self.runs.iter().any(|run| run.command == command && run.has(&cause.signature))
     }
 
     pub(super) fn say(&self, status: Status, name: &str, detail: &str) {
@@ -236,8 +248,12 @@ impl Tracker {
 
     fn say_line(&self, colour: Colour, word: &str, name: &str, detail: &str) {
         let word = self.out.paint(colour, &format!("{word:11}"));
-        let line = format!("{:4}s  {word}  {name:36}  {detail}", self.start.elapsed().as_secs());
-        self.out.say(line.trim_end());
+        let rest = match format!("{name:NAME_COLUMNS$}  {detail}").trim_end() {
+            rest if STATUS_COLUMNS + rest.chars().count() <= COLUMNS => rest.to_owned(),
+            _ => format!("{name}\n{:STATUS_COLUMNS$}{detail}", ""),
+        };
+        let text = format!("{:4}s  {word}  {rest}", self.start.elapsed().as_secs());
+        text.trim_end().lines().for_each(|line| self.out.say(line));
     }
 
     /// The first run with a cause of each test and scenario, the most reliable first.

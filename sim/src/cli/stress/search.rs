@@ -255,8 +255,8 @@ fn add(
 fn add_to_summary(step: Step, test: &Test, suite: &Rc<Suite>, summary: &mut Summary) {
     let Step { seed, result, is_complete, coverage, run, .. } = step;
     let causes = run.as_ref().map(|run| run.test.causes.clone()).unwrap_or_default();
-    let has_failed_unit_test =
-        result == TestResult::Failed && suite.code.has_unit_tests_in(test.package());
+    let is_unit_test = suite.code.has_unit_tests_in(test.package());
+    let has_failed_unit_test = result == TestResult::Failed && is_unit_test;
     let unit_test =
         run.as_ref().zip(causes.last()).filter(|_| has_failed_unit_test).map(|(run, cause)| {
             Excerpt::new(cause, run.test.recording.as_ref(), run.test.run.failure.as_deref())
@@ -268,7 +268,9 @@ fn add_to_summary(step: Step, test: &Test, suite: &Rc<Suite>, summary: &mut Summ
     let observation = Observation::new(causes, is_complete, coverage.as_ref());
     let outcome = Outcome::new(&test.name, seed, observation, coverage.as_ref());
     coverage.iter().for_each(|coverage| summary.coverage.add(coverage));
-    summary.add_run(Outcome { result: Some(result), unit_test, ..outcome }, failed);
+    // A unit test may make its leader by hand.
+    let has_leader = outcome.has_leader && !is_unit_test;
+    summary.add_run(Outcome { result: Some(result), has_leader, unit_test, ..outcome }, failed);
 }
 
 /// What was asked for and has not happened.

@@ -52,7 +52,12 @@ fn deadlock(window: &Window<'_>, peer: u64) -> Option<StallRow> {
     let blocked = silent.filter(|(_, action)| matches!(action, Action::Blocked { how, .. } if *how != Blockage::ServiceWaits));
     let mut lines: Vec<usize> = blocked.map(|(line, _)| *line).collect();
     lines.reverse();
-    Some(window.row(Diagnosis::Deadlock { peer }, &[*lines.first()?], &lines))
+    let main_line = lines.iter().copied().find(|line| {
+        let action = &window.recording.events[*line].action;
+        matches!(action, Action::Blocked { how: Blockage::WaitsWithLock, .. })
+    });
+    let row = window.row(Diagnosis::Deadlock { peer }, &[*lines.first()?], &lines);
+    Some(StallRow { main_line, ..row })
 }
 
 /// Finds a command that the peer has committed a while ago and not applied. Commands are compared

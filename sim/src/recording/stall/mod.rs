@@ -15,7 +15,7 @@ use self::window::Window;
 use super::course::Course;
 use super::raftstore_rule::RaftstoreRule;
 use super::source::Quote;
-use super::{Action, Content, Recording};
+use super::{Action, Blockage, Content, Recording};
 use crate::scenario::moment::Moment;
 
 /// The lack of commands explains a failure only if the window is at least this long.
@@ -171,6 +171,20 @@ impl StallRow {
     /// The line that did what the headline says.
     pub fn main_quote(&self, recording: &Recording) -> Option<Quote> {
         self.main_line.iter().chain(&self.lines).find_map(|line| recording.quote(*line))
+    }
+
+    /// Returns true if the holder of a lock waits in a line that takes the same lock again.
+    pub(crate) fn is_self_deadlock(&self, recording: &Recording) -> bool {
+        let quoted = self.quoted(recording);
+        let lock_in = |wanted| {
+            let is_it =
+                |action: &Action| matches!(action, Action::Blocked { how, .. } if *how == wanted);
+            let code = quoted.iter().find(|(action, _)| is_it(action))?.1.text()?;
+            let (lock, _) = code.split_once(".Lock()").or(code.split_once(".RLock()"))?;
+            // Two methods may have different names for their receiver.
+            lock.rsplit(['.', ' ']).next()
+        };
+        lock_in(Blockage::TookLock).is_some_and(|it| lock_in(Blockage::WaitsWithLock) == Some(it))
     }
 
     pub(super) fn quotes(&self, recording: &Recording) -> Vec<Quote> {

@@ -7,7 +7,9 @@ use crate::recording::clients::Fault;
 use crate::recording::course::Course;
 use crate::recording::raftstore::RaftstoreRule;
 use crate::recording::wrong_message::wrong_message_behind;
-use crate::recording::{Action, Entry, Event, Finding, Recording, Sighting, Symptom, Vote};
+use crate::recording::{
+    Action, Content, Entry, Event, Finding, Recording, Sighting, Symptom, Vote,
+};
 use crate::scenario::wording::{TextStyle, say};
 
 /// The paper's names, and those of TinyKV's skeleton.
@@ -132,6 +134,8 @@ fn for_situation(
     let has_restarted =
         matches!(finding.violation.evidence[0], Evidence::RestartsWithSnapshot { .. });
     let is_tinykv = recording.course() == Course::TinyKv;
+    let has_campaigned =
+        recording.events.iter().any(|it| matches!(it.action, Action::Timeout { .. }));
     Some(match finding.symptom {
         TwoVotes | OwnVoteGivenAway
             if is_tinykv && finding.sightings[0].peer.state.vote == Some(Vote::Nobody) =>
@@ -142,6 +146,11 @@ fn for_situation(
                 &"投票的地方。第一次投票时 Vote 仍为空：投票者必须设置 Vote，候选者必须把 Vote 设为自己。"
             )
         }
+        NoLeader if is_tinykv && has_campaigned && !recording.has(Content::Messages) => say!(
+            style,
+            &"Ready. No peer has sent a message: Ready must return the messages in msgs, and HasReady must report them.",
+            &"Ready。没有任何节点发出过消息：Ready 必须返回 msgs 中的消息，HasReady 也必须报告它们。"
+        ),
         CommitFalls | CommittedEntryCut if is_tinykv && takes_snapshot => {
             say!(
                 style,

@@ -197,7 +197,8 @@ impl StallRow {
     pub fn facts_with_places(&self, recording: &Recording) -> Vec<String> {
         let style = TextStyle::English;
         let mut facts = self.facts(&|line| recording.quote(line), style);
-        if self.diagnosis == Diagnosis::VotesRefused {
+        // Repetitions name their lines themselves.
+        if self.repetitions.is_empty() {
             let quoted = self.quoted(recording).into_iter();
             facts.extend(
                 quoted.map(|(it, quote)| with_place(&quoted_action(it, style), Some(&quote))),

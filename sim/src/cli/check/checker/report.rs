@@ -1,15 +1,16 @@
 //! The end of a check: its JSON, and the data of its last screen.
 
 use raft_sim::foreign::Directed;
-use raft_sim::internal::verdict::{Cause, Signature, TestResult};
+use raft_sim::internal::verdict::{Cause, Gap, TestResult};
 use serde_json::{Value, json};
 
-use super::Checker;
+use super::{Checker, is_usual_in_unit_tests};
 use crate::check::known::{Reproducer, file_stem};
 use crate::check::score::Score;
-use crate::check::screen::{Races, Screen};
+use crate::check::screen::{Explained, Races, Screen};
 use crate::check::search::Command;
 use crate::check::tracker::{Status, Tracker};
+use crate::summary::Listed;
 
 impl Checker<'_> {
     fn races(&self) -> Races {
@@ -18,8 +19,7 @@ impl Checker<'_> {
         let passed = all().filter(|it| it.outcome.result == Some(TestResult::Passed));
         let (runs, unfinished) =
             (all().count() as u64, passed.filter(|it| !it.outcome.observation.is_complete).count());
-        let found =
-            tracker.found.iter().filter(|it| matches!(it.cause.signature, Signature::Race(_)));
+        let found = tracker.found.iter().filter(|it| it.cause.is_race());
         let reason = match self.searches.iter().any(|it| it.command == Command::Race) {
             true => "no test ran with -race",
             false => "the tests are single-threaded before part 2B",
@@ -34,7 +34,16 @@ impl Checker<'_> {
         known.map(|it| it.name.clone()).collect()
     }
 
-    pub(super) fn report(self) -> u8 {
+    /// Returns true if no invariant could be checked in the runs that were asked for.
+    fn has_only_testers_verdict(&self) -> bool {
+        let (runs, gaps) = (&self.tracker.borrow().runs, Gap::all_in(&self.summary.coverage));
+        let are_unit_tests = runs.iter().all(|it| self.unit_tests.contains(&it.outcome.name));
+        !runs.is_empty() && runs.iter().all(|it| it.command == Command::Race)
+            || are_unit_tests && !gaps.is_empty() && gaps.iter().all(is_usual_in_unit_tests)
+    }
+
+    pub(super) fn report(mut self) -> u8 {
+        self.summary.is_unrecorded = self.has_only_testers_verdict();
         let [fixed, not_seen] = [Status::Fixed, Status::NotSeen].map(|it| self.retried_with(it));
         let races = self.races();
         let Self { args, code, out, mut summary, tracker, results, listed, .. } = self;
@@ -54,12 +63,11 @@ impl Checker<'_> {
             tests.map(|it| (&*it.1, &*it.2)),
             &Vec::from_iter(of_tests.map(|it| (&*it.package, &it.outcome))),
         );
-        summary.is_unrecorded =
-            !runs.is_empty() && runs.iter().all(|it| it.command == Command::Race);
         summary.file_stems =
             found.iter().map(|it| (it.cause.signature.clone(), file_stem(&it.name))).collect();
         let (runs, early_ends, notes) =
             (summary.runs, summary.early_ends.clone(), summary.coverage.notes.clone());
+        let extent = code.extent() + summary.judge();
         out.show_status("saving the recordings".into());
         let mut conclusion = summary.conclude(args.verbose, &code.extent(), &out.for_details());
         out.clear_status();
@@ -70,12 +78,16 @@ impl Checker<'_> {
                 (json!(named.map(|it| &it.name)), json!(named.map(|it| it.status.word())));
         }
         let names = named.iter().map(|named| named.map_or("", |it| &it.name)).collect();
-        let first_test = tracker.failed_unit_tests().next().map(|(_, it)| &it.cause.signature);
-        let causes = || conclusion.listed.iter().map(|it| &it.excerpt.cause);
-        let shown = causes().position(|it| Some(&it.signature) == first_test).unwrap_or(0);
-        let found_in = causes().nth(shown).map(|it| situation_of(it, &tracker)).unwrap_or_default();
-        if let Some(file) = conclusion.listed.get(shown).and_then(|it| it.file.as_deref()) {
+        let explained = explained(&conclusion.listed, &tracker);
+        let shown = conclusion.listed.get(explained.shown);
+        let found_in =
+            shown.map(|it| situation_of(&it.excerpt.cause, &tracker)).unwrap_or_default();
+        if let Some(file) = shown.and_then(|it| it.file.as_deref()) {
             out.open_instead(file);
+        }
+        for listed in conclusion.listed.iter_mut().filter(|it| !fails_plain_test(it, &tracker)) {
+            // The score counts only the runs without the detector.
+            listed.failed_test.iter_mut().for_each(|test| *test += " with -race");
         }
         let not_reached = not_reached_in(&results);
         let mut json = conclusion.json.take();
@@ -90,7 +102,8 @@ impl Checker<'_> {
             code,
             conclusion,
             names,
-            shown,
+            explained,
+            extent,
             found_in,
             not_reached,
             score,
@@ -105,6 +118,29 @@ impl Checker<'_> {
         screen.say(args.verbose, out);
         screen.conclusion.verdict.exit_code()
     }
+}
+
+/// Chooses the causes to explain. They are listed by harm.
+fn explained(listed: &[Listed], tracker: &Tracker) -> Explained {
+    let cause = |at: &usize| &listed[*at].excerpt.cause;
+    let all = || 0..listed.len();
+    let first_test = tracker.failed_unit_tests().next().map(|(_, it)| &it.cause.signature);
+    let unit_test = all().find(|at| Some(&cause(at).signature) == first_test);
+    let before_race =
+        all().find(|at| cause(&0).is_race() && fails_plain_test(&listed[*at], tracker));
+    let shown = unit_test.or(before_race).unwrap_or(0);
+    let diagnoses = all().filter(|at| cause(at).is_explained() && Some(*at) != unit_test);
+    let diagnosis = diagnoses.min_by_key(|at| (*at != shown, cause(at).is_race()));
+    Explained {
+        shown,
+        is_printed: unit_test.is_some(),
+        diagnosis: diagnosis.filter(|at| *at != shown),
+    }
+}
+
+/// Returns true if the cause fails a test of the course without the race detector.
+fn fails_plain_test(listed: &Listed, tracker: &Tracker) -> bool {
+    listed.failed_test.is_some() && tracker.is_found_by(Command::Stress, &listed.excerpt.cause)
 }
 
 fn not_reached_in(searches: &[Value]) -> Vec<String> {
