@@ -98,5 +98,5 @@ fn replace_raw_node(overlay: &mut Overlay, progress: &Progress) -> Result<()> {
     })?;
     let file = format!("{}/raft_sim_rawnode.go", overlay.lab().package);
     overlay.put(&file, sources::with_lab_imports(overlay, RAW_NODE));
-    set_parts(overlay, &file, &[("raftSimReplicates", !progress.lacks(Part::Replication))])
+    set_parts(overlay, &file, &[("raftSimReplicates", !progress.is_unwritten(Part::Replication))])
 }

@@ -21,7 +21,8 @@ use crate::service::Service;
 pub struct Progress {
     lab: Lab,
     parts: Vec<Status>,
-    is_overruled: bool,
+    /// The parts that the lab lacked before the user overruled that.
+    overruled: Option<Vec<Part>>,
 }
 
 impl Progress {
@@ -32,14 +33,14 @@ impl Progress {
     pub fn of(lab: &Lab, service: Option<&Service>) -> Result<Self> {
         if service.is_some_and(|service| !service.is_recorded()) {
             // Only the tester judges such a lab, and it runs all tests.
-            return Ok(Self { lab: lab.clone(), parts: Vec::new(), is_overruled: false });
+            return Ok(Self { lab: lab.clone(), parts: Vec::new(), overruled: None });
         }
         let overlay = Overlay::with_service(lab, service)?;
         let parts = match lab.course {
             Course::Mit | Course::Mit2025 => mit::parts(&overlay)?,
             Course::TinyKv => tinykv::parts(&overlay)?,
         };
-        Ok(Self { lab: lab.clone(), parts, is_overruled: false })
+        Ok(Self { lab: lab.clone(), parts, overruled: None })
     }
 
     /// Takes the parts up to `last` as written, and no others. `last` is a label such as `3C`, only
@@ -60,16 +61,22 @@ impl Progress {
             labels.dedup();
             return Err(Error::NoPart { given: last.to_owned(), all: labels });
         };
+        let lacking = self.parts.iter().map(|it| it.part).filter(|it| self.lacks(*it)).collect();
+        self.overruled.get_or_insert(lacking);
         for (at, status) in self.parts.iter_mut().enumerate() {
             status.unwritten = (at > found).then(|| format!("you asked for part {last}"));
         }
-        self.is_overruled = true;
         Ok(())
     }
 
     /// True if the course has this part, and it or one that it builds on is not written.
     pub fn lacks(&self, part: Part) -> bool {
         self.reason(part).is_some()
+    }
+
+    /// As [`lacks`](Self::lacks), but false for a written part that the user has only left out.
+    pub(crate) fn is_unwritten(&self, part: Part) -> bool {
+        self.lacks(part) && self.overruled.as_ref().is_none_or(|lacking| lacking.contains(&part))
     }
 
     /// True if the course has this part, and it can run.
@@ -113,7 +120,7 @@ impl Progress {
         let Some(reached) = self.last_written().map(title) else {
             return Some(format!("There is no Raft to run yet, because {first}."));
         };
-        if self.is_overruled {
+        if self.overruled.is_some() {
             return Some(format!("As requested, nothing after part {reached} is checked."));
         }
         let mut text = format!("Your lab has reached part {reached}.");

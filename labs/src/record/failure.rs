@@ -113,7 +113,9 @@ pub(super) fn read(
 }
 
 fn cut(text: &str, chars: usize) -> String {
-    text.chars().take(chars).collect()
+    text.char_indices()
+        .nth(chars)
+        .map_or_else(|| text.into(), |(at, _)| format!("{}…", &text[..at]))
 }
 
 #[cfg(test)]

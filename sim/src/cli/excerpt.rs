@@ -91,6 +91,11 @@ impl Excerpt {
             });
             self.quotes.extend(frames.into_iter().next());
         }
+        // A race on the arguments of an RPC is found in the tester's encoder.
+        if let Some(own) = self.quotes.iter().find(|it| !is_of_tester(&it.file)) {
+            self.headline = format!("a data race at {}:{}", own.file, own.number);
+            self.cause.quote = Some(own.clone());
+        }
     }
 
     fn add_message(&mut self, failure: &str) {
@@ -107,8 +112,8 @@ impl Excerpt {
             self.facts.extend(label_of(name).map(|_| SLOW_TEST.into()));
         }
         // Later messages are about other assertions.
-        self.facts.extend(match self.assertion {
-            Some(_) => after_headline(first_message(report)),
+        self.facts.extend(match &self.assertion {
+            Some(assertion) => after_headline(first_message(report, &assertion.message)),
             None => after_headline(report.lines()),
         });
     }

@@ -37,6 +37,8 @@ pub(crate) struct Outcome {
     /// None for a scenario.
     pub(crate) result: Option<TestResult>,
     pub(crate) has_leader: bool,
+    /// True if a peer of a scenario has started an election.
+    pub(crate) has_candidate: bool,
     pub(crate) observation: Observation,
     /// Why a unit test has failed.
     pub(crate) unit_test: Option<Excerpt>,
@@ -72,7 +74,8 @@ impl Outcome {
         coverage: Option<&Coverage>,
     ) -> Self {
         let has_leader = coverage.is_some_and(|it| it.met.elections > 0);
-        Self { name: name.into(), seed, result: None, has_leader, observation, unit_test: None }
+        let (result, has_candidate, unit_test) = Default::default();
+        Self { name: name.into(), seed, result, has_leader, has_candidate, observation, unit_test }
     }
 }
 

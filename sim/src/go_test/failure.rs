@@ -71,10 +71,12 @@ pub fn function_in(call: &str) -> Option<&str> {
     path.split('.').skip(1).find(|part| !part.starts_with('('))
 }
 
-/// The lines of the first message in a test's report.
-pub fn first_message(report: &str) -> impl Iterator<Item = &str> {
+/// The lines of the first message in a test's report. `start` is as much of it as is known: its further
+/// lines may look like the next message.
+pub fn first_message<'a>(report: &'a str, start: &str) -> impl Iterator<Item = &'a str> {
+    let known = start.lines().filter(|line| !line.trim().is_empty()).count().max(1);
     let goes_on = |line: &&str| !begins_with_place(line) && !begins_crash(line);
-    report.lines().take(1).chain(report.lines().skip(1).take_while(goes_on))
+    report.lines().take(known).chain(report.lines().skip(known).take_while(goes_on))
 }
 
 /// The two accesses of a race, each with its kind, such as `Previous write`, and its stack.

@@ -103,6 +103,26 @@ mod with_go {
     }
 
     #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_raft_that_needs_the_storage_of_the_unit_tests_gets_no_verdict() {
+        let folder = at_2ab();
+        folder.replace("raft.go", "newLog(c.Storage)", "newLog(c.Storage.(*MemoryStorage))");
+        assert_eq!(statuses(&folder.result(CHECK, 3)), []);
+        // A failed test is no witness.
+        folder.replace("election.go", "r.countVote(r.id)", "");
+        assert_has(&folder.run(CHECK, 1), &["panic/newRaft"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn leaving_out_a_written_log_does_not_hide_its_panic() {
+        let (folder, check) = (at_2ab(), format!("{CHECK} --part 2AA --run ^quiet$"));
+        folder.replace("log.go", "l.between(l.applied, l.committed)", "l.entries[l.applied+9:]");
+        assert_eq!(statuses(&folder.result(&check, 1)), [("panic/nextEnts", "new")]);
+        at_2aa("&RaftLog{}").result(&check, 0);
+    }
+
+    #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_ready_without_messages_leads_to_ready() {
         let folder = at_2ac();

@@ -38,7 +38,7 @@ func TestOnePeer2AB(t *testing.T) {
 	leader.becomeLeader()
 	leader.Step(proposal(1, "x=1"))
 	if match := leader.Prs[1].Match; match != 2 {
-		t.Errorf("got %d%s, want 2\n%s-last entry", match, strings.Repeat(" 0", 900), strings.Repeat("+entry\n", 30))
+		t.Errorf("got %d%s, want 2\nlog.go:1: diff\n%s-last entry", match, strings.Repeat(" 0", 200), strings.Repeat("+entry\n", 150))
 		t.Error("a later message")
 	}
 }

@@ -56,6 +56,8 @@ impl Cause {
         let is_released = match &self.signature {
             Signature::Stall(diagnosis) => RELEASED_STALLS.contains(&(key, diagnosis)),
             Signature::Stuck(_) => key == "process/reported",
+            // A deep stack was cut before the lab's own frames.
+            Signature::Race(_) => key == "race",
             // The second apply of an index could lack its line.
             Signature::Violation(
                 symptom @ (AppliesOutOfOrder

@@ -25,7 +25,8 @@ const RERUN_TIME_MIN: Duration = Duration::from_secs(15);
 const REPRODUCERS_TRIED: usize = 3;
 const NOT_STARTED: &str = "\
      your Raft elects a leader in the course tests but not in any scenario, so raft-sim is \
-     probably starting it incorrectly. Only the test results count";
+     probably starting it incorrectly. Only the test results count; `raft-sim peers` shows \
+     what happens";
 
 pub(super) struct Checker<'a> {
     args: &'a CheckArgs,
@@ -314,12 +315,9 @@ impl<'a> Checker<'a> {
         Ok(())
     }
 
-    /// How to start a Raft is our guess, and the course's tests are the witness against it.
     fn drop_causes_of_a_wrong_start(&mut self) {
         let mut tracker = self.tracker.borrow_mut();
-        let has_run_scenarios =
-            self.args.run.is_none() && tracker.runs.iter().any(|it| it.command == Command::Peers);
-        if has_run_scenarios && !tracker.has_leader_in_scenarios && tracker.has_leader_in_tests {
+        if self.args.run.is_none() && tracker.is_started_wrongly() {
             self.summary.causes.retain(|cause| tracker.holds_with_any_start(cause));
             self.summary.early_ends.push(NOT_STARTED.into());
             self.summary.not_done.insert(0, Gap::Other(NOT_STARTED.into()));

@@ -49,9 +49,10 @@ pub(super) struct Tracker {
     pub(super) runs: Vec<Run>,
     /// The command and the package whose runs come in.
     pub(super) search: (Command, String),
-    pub(super) has_leader_in_scenarios: bool,
-    pub(super) has_leader_in_tests: bool,
-    /// False if only unit tests run. They call the Raft directly, so they cannot show that we start it wrongly.
+    has_leader_in_scenarios: bool,
+    has_candidate_in_scenarios: bool,
+    has_leader_in_tests: bool,
+    /// False if only unit tests run.
     pub(super) has_cluster_tests: bool,
     /// What runs now and what follows, and when its share of `--time` ends.
     pub(super) phase: (String, Option<Instant>),
@@ -99,6 +100,7 @@ impl Listener for Tracker {
             Command::Peers => self.has_leader_in_scenarios |= outcome.has_leader,
             Command::Stress | Command::Race => self.has_leader_in_tests |= outcome.has_leader,
         }
+        self.has_candidate_in_scenarios |= outcome.has_candidate;
         let (phase, end) = &self.phase;
         let time = match end.map(|end| end.saturating_duration_since(Instant::now()).as_secs()) {
             None => "not limited by --time".into(),
@@ -147,6 +149,7 @@ impl Tracker {
             runs: Vec::new(),
             search: (Command::Peers, String::new()),
             has_leader_in_scenarios: false,
+            has_candidate_in_scenarios: false,
             has_leader_in_tests: false,
             has_cluster_tests: true,
             phase: (String::new(), None),
@@ -201,10 +204,28 @@ impl Tracker {
         self.printed_tests.push(test.clone());
     }
 
-    /// Until a scenario has a leader, we may have started the Raft wrongly.
     fn is_due(&self, cause: &Cause) -> bool {
-        let is_started = self.has_leader_in_scenarios || !self.has_cluster_tests;
-        self.named(cause).is_none() && (is_started || self.holds_with_any_start(cause))
+        self.named(cause).is_none() && (self.is_started() || self.holds_with_any_start(cause))
+    }
+
+    /// Returns true once the scenarios get as far as the tests can show that the Raft gets.
+    fn is_started(&self) -> bool {
+        match self.has_cluster_tests {
+            true => self.has_leader_in_scenarios,
+            // Unit tests bypass `RawNode`. If they pass, a new peer can campaign, and no more is known.
+            false => self.has_candidate_in_scenarios || self.failed_unit_tests().next().is_some(),
+        }
+    }
+
+    /// How to start a Raft is our guess. Returns true if the course's tests contradict it.
+    pub(super) fn is_started_wrongly(&self) -> bool {
+        let has_run = |command| self.runs.iter().any(|it| it.command == command);
+        let works_in_tests = if self.has_cluster_tests {
+            self.has_leader_in_tests
+        } else {
+            has_run(Command::Stress)
+        };
+        has_run(Command::Peers) && works_in_tests && !self.is_started()
     }
 
     /// A second panic in one function gets a number.

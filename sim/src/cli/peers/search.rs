@@ -11,6 +11,7 @@ use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Plan, Run};
 use raft_sim::internal::stages::with_sources;
 use raft_sim::internal::verdict::{Asked, Cause, FailedRun, Failure, Observation, Searched};
 use raft_sim::internal::{Feature, coverage_of, needs_of, scenarios_for};
+use raft_sim::recording::Action;
 use serde_json::{Value, json};
 
 use super::Subject;
@@ -283,6 +284,8 @@ fn add_to_summary(run: Run, subject: &Rc<Subject>, summary: &mut Summary) {
     let causes = failure.map(|_| Cause::all_in_run(&run)).unwrap_or_default();
     let outcome =
         Outcome::new(name_of(plan), seed, Observation::of_run(&run, causes), Some(coverage));
+    let has_candidate =
+        run.recording.events().iter().any(|it| matches!(it.action, Action::Timeout { .. }));
     summary.coverage.add(coverage);
     let (name, fails_test, has_pauses) = (plan.to_string(), false, false);
     let failed = failure.map(|failure| {
@@ -297,5 +300,5 @@ fn add_to_summary(run: Run, subject: &Rc<Subject>, summary: &mut Summary) {
         };
         (failed, Rc::new(Failed { subject: Rc::clone(subject), run }) as Rc<dyn Example>)
     });
-    summary.add_run(outcome, failed);
+    summary.add_run(Outcome { has_candidate, ..outcome }, failed);
 }
