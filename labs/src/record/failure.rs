@@ -89,7 +89,7 @@ pub(super) fn read(
         }
         match line.find("apply error:") {
             _ if in_stack && stack.len() < stack_max => {
-                stack.push(cut(line.trim(), LINE_CHARS_MAX))
+                stack.push(cut(line.trim(), LINE_CHARS_MAX));
             }
             _ if in_stack || reports.len() == REPORT_LINES_MAX => {}
             Some(at) => reports.push(line[at..].trim_end().to_owned()),

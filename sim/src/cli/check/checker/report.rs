@@ -38,8 +38,9 @@ impl Checker<'_> {
     fn has_only_testers_verdict(&self) -> bool {
         let (runs, gaps) = (&self.tracker.borrow().runs, Gap::all_in(&self.summary.coverage));
         let are_unit_tests = runs.iter().all(|it| self.unit_tests.contains(&it.outcome.name));
-        !runs.is_empty() && runs.iter().all(|it| it.command == Command::Race)
-            || are_unit_tests && !gaps.is_empty() && gaps.iter().all(is_usual_in_unit_tests)
+        let are_races = runs.iter().all(|it| it.command == Command::Race);
+        let has_usual_gaps = !gaps.is_empty() && gaps.iter().all(is_usual_in_unit_tests);
+        !runs.is_empty() && (are_races || are_unit_tests && has_usual_gaps)
     }
 
     pub(super) fn report(mut self) -> u8 {
@@ -85,10 +86,7 @@ impl Checker<'_> {
         if let Some(file) = shown.and_then(|it| it.file.as_deref()) {
             out.open_instead(file);
         }
-        for listed in conclusion.listed.iter_mut().filter(|it| !fails_plain_test(it, &tracker)) {
-            // The score counts only the runs without the detector.
-            listed.failed_test.iter_mut().for_each(|test| *test += " with -race");
-        }
+        mark_failures_under_detector(&mut conclusion.listed, &tracker);
         let not_reached = not_reached_in(&results);
         let mut json = conclusion.json.take();
         (json["causes"], json["searches"]) = (json!(conclusion.causes), results.into());
@@ -97,7 +95,6 @@ impl Checker<'_> {
         json["part"] = json!(code.progress.reached());
         out.tell(&json);
         let (fixed, not_seen) = (fixed.len(), not_seen.len());
-        let notes = Vec::from_iter(notes);
         let screen = Screen {
             code,
             conclusion,
@@ -141,6 +138,13 @@ fn explained(listed: &[Listed], tracker: &Tracker) -> Explained {
 /// Returns true if the cause fails a test of the course without the race detector.
 fn fails_plain_test(listed: &Listed, tracker: &Tracker) -> bool {
     listed.failed_test.is_some() && tracker.is_found_by(Command::Stress, &listed.excerpt.cause)
+}
+
+/// The score counts only the runs without the race detector, so it may show such a test as passed.
+fn mark_failures_under_detector(listed: &mut [Listed], tracker: &Tracker) {
+    for listed in listed.iter_mut().filter(|it| !fails_plain_test(it, tracker)) {
+        listed.failed_test.iter_mut().for_each(|test| *test += " with -race");
+    }
 }
 
 fn not_reached_in(searches: &[Value]) -> Vec<String> {
