@@ -153,12 +153,18 @@ impl Cluster<'_> {
         wiped.iter().for_each(|&it| _ = self.request(survivor, Request::Remove(ids[it])));
         self.pass(FOUNDING_TICKS)?;
         wiped.iter().for_each(|&it| self.machines[it].start = lines[it].clone());
-        self.replace_with_old_command_lines(&wiped, survivor)
+        self.replace_with_old_command_lines(&wiped, &survivors)
     }
 
-    /// A removed member with a list of peers must join again by itself. A lone founder must serve
-    /// nothing, and the operator tells it to join.
-    fn replace_with_old_command_lines(&mut self, removed: &[usize], survivor: usize) -> Verdict {
+    /// A removed member whose list of peers has a survivor must join again by itself. Any other
+    /// founder must serve nothing, and the operator tells it to join.
+    fn replace_with_old_command_lines(
+        &mut self,
+        removed: &[usize],
+        survivors: &[usize],
+    ) -> Verdict {
+        let has_survivor =
+            |peers: &[String]| survivors.iter().any(|&it| peers.contains(&address(it)));
         for &machine in removed {
             self.machines[machine].version = self.versions.len() - 1;
             self.start(machine, self.machines[machine].start.clone());
@@ -168,11 +174,11 @@ impl Cluster<'_> {
         for &machine in removed {
             if self.machines[machine].member.as_ref().is_none_or(|it| it.applied() == 0) {
                 let Machine { start, error, .. } = &self.machines[machine];
-                ensure(!matches!(start, Start::Fixed(..)), || {
+                ensure(!matches!(start, Start::Fixed(_, peers) if has_survivor(peers)), || {
                     format!("node {} did not rejoin after its removal: {error:?}", machine + 1)
                 })?;
                 self.wipe(machine);
-                self.start_newest(machine, Start::Join(address(survivor)));
+                self.start_newest(machine, Start::Join(address(survivors[0])));
             }
         }
         Ok(())

@@ -184,6 +184,8 @@ fn random_runs_keep_every_promise() {
 #[test]
 fn a_few_random_runs_keep_every_promise() {
     run_seeds(0..4);
+    // All listed peers lose their disks after others have joined. Only one run in 10,000 has that.
+    run_seeds(668..672);
 }
 
 #[test]
