@@ -150,12 +150,14 @@ impl Reader {
 fn last_us(world: &World, describe: Describe<'_>, shown: &Words, until_us: u64) -> u64 {
     let mut copy = world.clone();
     for _ in 0..EVENTS_AHEAD_MAX {
-        let happened = copy.happened();
+        let before = (copy.happened(), copy.messages_sent());
         let Some(next) = copy.upcoming().filter(|next| next.at_us <= until_us) else { break };
         if !copy.step() {
             break;
         }
-        let is_silent = next.kind == EventKind::Tick && copy.happened() == happened;
+        // A heartbeat is no happening, but it can use up a filter.
+        let is_silent =
+            next.kind == EventKind::Tick && (copy.happened(), copy.messages_sent()) == before;
         if !is_silent && describe(&copy) != *shown {
             return next.at_us.saturating_sub(1);
         }

@@ -78,6 +78,8 @@ fn random_visits_keep_moving_and_every_caption_can_be_read() {
     let Range { start, end } = super::many_seeds();
     // Each of these visits plays thousands of frames.
     check_visits(start..start + (end - start).div_ceil(5));
+    // A round of heartbeats uses up a filter while its caption is shown.
+    check_visits(369..370);
 }
 
 #[test]
