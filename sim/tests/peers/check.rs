@@ -221,6 +221,20 @@ mod with_go {
     }
 
     #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_second_lock_in_the_same_function_is_reported_before_any_test_runs() {
+        let twice = (
+            "raft.go",
+            "switch now := time.Now(); {",
+            "rf.mu.Lock() // again\nswitch now := time.Now(); {",
+        );
+        let text = lab(&[twice]).run("check src/raft --run ^quiet$|Initial --count 1 -v", 1);
+        let before_tests = text.split_once("raft-sim stress").unwrap().0;
+        assert_has(before_tests, &["stall/deadlock"]);
+        assert_has(&text, &["| rf.mu.Lock() // again"]);
+    }
+
+    #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn a_cause_that_a_release_has_stored_in_part_a_can_be_fixed_there() {
         let folder = lab(&[]);

@@ -20,7 +20,7 @@ import (
 // A Life is the goroutines of a peer between one start and the next crash.
 type Life struct {
 	OnPanic    func(text, source string)
-	OnLongLock func(takenBy recorder.Callers)
+	OnLongLock func(takenBy recorder.Holder)
 	// IgnoresLocks is for an observer that runs only while all other goroutines rest.
 	IgnoresLocks bool
 

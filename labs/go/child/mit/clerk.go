@@ -50,7 +50,7 @@ func (c *cluster) request(q protocol.Question) {
 	k := c.clerks[q.Client]
 	if k == nil {
 		k = &clerk{cluster: c}
-		k.life.OnLongLock = func(recorder.Callers) {}
+		k.life.OnLongLock = func(recorder.Holder) {}
 		k.life.OnPanic = func(text, _ string) { c.post(func() { k.stop(q.Client, text) }) }
 		c.clerks[q.Client] = k
 	}

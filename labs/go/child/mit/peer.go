@@ -124,7 +124,7 @@ func (p *peer) onPanic(text, source string) {
 	})
 }
 
-func (p *peer) onLongLock(takenBy recorder.Callers) {
+func (p *peer) onLongLock(takenBy recorder.Holder) {
 	p.cluster.post(func() { p.events = append(p.events, recorder.Blocked(takenBy)...) })
 }
 

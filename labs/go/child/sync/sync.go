@@ -6,6 +6,7 @@
 package sync
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -44,7 +45,7 @@ const (
 type waiter struct {
 	mode    mode
 	granted chan struct{}
-	callers recorder.Callers
+	holder  recorder.Holder
 }
 
 // RWMutex serves waiters in order, so a loop that sleeps with the lock starves nobody.
@@ -53,7 +54,7 @@ type RWMutex struct {
 	holders mode // the number of readers, or -1 for a writer
 	queue   []waiter
 
-	takenBy    recorder.Callers
+	takenBy    []recorder.Holder
 	takenAt    time.Time
 	isReported bool
 }
@@ -82,14 +83,14 @@ func (m *RWMutex) try(wanted mode) bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.queue) == 0 && m.take(wanted, recorder.Here())
+	return len(m.queue) == 0 && m.take(wanted, recorder.Holder{Goroutine: recorder.Goroutine(), Callers: recorder.Here()})
 }
 
-func (m *RWMutex) take(wanted mode, callers recorder.Callers) bool {
+func (m *RWMutex) take(wanted mode, holder recorder.Holder) bool {
 	free := m.holders == 0 || m.holders > 0 && wanted == reading
 	if free {
 		m.holders += wanted
-		m.takenBy, m.takenAt, m.isReported = callers, time.Now(), false
+		m.takenBy, m.takenAt, m.isReported = append(m.takenBy, holder), time.Now(), false
 	}
 	return free
 }
@@ -100,7 +101,7 @@ func (m *RWMutex) acquire(wanted mode) {
 	}
 	granted := make(chan struct{})
 	m.mu.Lock()
-	m.queue = append(m.queue, waiter{wanted, granted, recorder.Here()})
+	m.queue = append(m.queue, waiter{wanted, granted, recorder.Holder{Goroutine: recorder.Goroutine(), Callers: recorder.Here()}})
 	m.serveQueue()
 	m.mu.Unlock()
 	for isReported := false; !isReported; {
@@ -119,9 +120,9 @@ func (m *RWMutex) reportIfStuck() bool {
 	l := life.Current()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if l != nil && !m.isReported && time.Since(m.takenAt) >= recorder.LongLock {
+	if l != nil && m.holders != 0 && !m.isReported && time.Since(m.takenAt) >= recorder.LongLock {
 		m.isReported = true
-		l.OnLongLock(m.takenBy)
+		l.OnLongLock(m.takenBy[0])
 	}
 	return m.isReported
 }
@@ -136,11 +137,15 @@ func (m *RWMutex) release(held mode) {
 		panic("sync: unlock of unlocked mutex")
 	}
 	m.holders -= held
+	// Go lets one goroutine release what another has taken.
+	own := recorder.Goroutine()
+	at := max(slices.IndexFunc(m.takenBy, func(it recorder.Holder) bool { return it.Goroutine == own }), 0)
+	m.takenBy = slices.Delete(m.takenBy, at, at+1)
 	m.serveQueue()
 }
 
 func (m *RWMutex) serveQueue() {
-	for len(m.queue) > 0 && m.take(m.queue[0].mode, m.queue[0].callers) {
+	for len(m.queue) > 0 && m.take(m.queue[0].mode, m.queue[0].holder) {
 		close(m.queue[0].granted)
 		m.queue = m.queue[1:]
 	}

@@ -3,8 +3,8 @@
 package raft
 
 import (
-	"fmt"
 	"regexp"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -21,9 +21,34 @@ var (
 	recLockFrame  = regexp.MustCompile(`\(\*(RW|rec)?Mutex\)\.R?Lock\(`)
 )
 
-// A recThread is a goroutine of the student that waits.
+// A recHolder is a goroutine that takes a lock, and the place where it does so.
+type recHolder struct {
+	Goroutine uint64
+	Callers   recCallers
+}
+
+// recEditedRuntime is nil without virtual time. Go itself tells the id only in a stack trace, which
+// takes twenty times as long as finding the callers.
+var recEditedRuntime, _ = interface{}(&runtime.Func{}).(interface{ RaftSimGoroutine() uint64 })
+
+// recGoroutine returns the id of the current goroutine.
+func recGoroutine() uint64 {
+	if recEditedRuntime != nil {
+		return recEditedRuntime.RaftSimGoroutine()
+	}
+	var head [32]byte
+	return recGoroutineOf(string(head[:runtime.Stack(head[:], false)]))
+}
+
+// recGoroutineOf reads the id in a trace, which begins like "goroutine 7 [running]:".
+func recGoroutineOf(trace string) uint64 {
+	id, _ := strconv.ParseUint(strings.SplitN(strings.TrimPrefix(trace, "goroutine "), " ", 2)[0], 10, 64)
+	return id
+}
+
+// A recThread is a goroutine of the student.
 type recThread struct {
-	id                  int
+	id                  uint64
 	frames              []recFrame
 	sends, waitsForLock bool
 }
@@ -35,30 +60,36 @@ func recThreads() (threads []recThread) {
 			continue
 		}
 		thread := recThread{sends: strings.Contains(strings.Split(trace, "\n")[0], "chan send"), waitsForLock: recLockFrame.MatchString(trace)}
-		fmt.Sscanf(trace, "goroutine %d", &thread.id)
+		thread.id = recGoroutineOf(trace)
 		for _, match := range recTraceFrame.FindAllStringSubmatch(trace, -1) {
 			line, _ := strconv.Atoi(match[3]) // only digits
 			if frame, ok := recStudentsFrame(match[1], match[2], line); ok {
 				thread.frames = append(thread.frames, frame)
 			}
 		}
-		if thread.frames != nil && (thread.sends || thread.waitsForLock) {
+		if thread.frames != nil {
 			threads = append(threads, thread)
 		}
 	}
 	return threads
 }
 
-// holds returns true if the thread waits within the function that took the lock, at a later line.
-// Go does not tell who holds a lock. A thread that waits for the lock right in that function may be
-// any other, so it does not count.
-func (t recThread) holds(took []recFrame) bool {
-	for depth, frame := range t.frames {
-		for i := 0; i < len(took) && i < 2; i++ {
-			isLater := frame.function == took[i].function && frame.file == took[i].file && frame.line > took[i].line
-			if isLater && (t.sends || depth > i) {
-				return true
-			}
+// lineIn returns the line that the thread has reached in a frame's function, or 0.
+func (t recThread) lineIn(other recFrame) (line int) {
+	for _, frame := range t.frames {
+		if frame.function == other.function && frame.file == other.file && frame.line > line {
+			line = frame.line
+		}
+	}
+	return line
+}
+
+// isPast returns true if the thread is at a later line of the function that took the lock. That
+// function's caller counts too, because Lock may have a wrapper.
+func (t recThread) isPast(took []recFrame) bool {
+	for i := 0; i < len(took) && i < 2; i++ {
+		if t.lineIn(took[i]) > took[i].line {
+			return true
 		}
 	}
 	return false
@@ -82,28 +113,31 @@ func recServiceWaits() string {
 }
 
 // recBlockedService returns the event for a lock of the service, unless its holder waits for Raft.
-func recBlockedService(took []recFrame, threads []recThread) []string {
-	for _, thread := range threads {
-		if thread.holds(took) && !thread.frames[0].isInService {
-			return nil
-		} else if thread.holds(took) {
-			return []string{recBlockedEvent("service_waits", thread.frames)}
-		}
+func recBlockedService(took []recFrame, holder recThread) []string {
+	if !holder.isPast(took) {
+		return []string{recBlockedEvent("service_waits", took)}
+	} else if holder.frames[0].isInService {
+		return []string{recBlockedEvent("service_waits", holder.frames)}
 	}
-	return []string{recBlockedEvent("service_waits", took)}
+	return nil
 }
 
-// recBlocked returns the events for a lock that was taken at these callers and is still held.
-func recBlocked(takenBy recCallers) []string {
-	event, took, threads := recBlockedEvent, takenBy.frames(), recThreads()
+// recBlocked returns the events for a lock that is still held.
+func recBlocked(takenBy recHolder) []string {
+	event, took, threads := recBlockedEvent, takenBy.Callers.frames(), recThreads()
+	var holder recThread // stays empty if the goroutine has ended
+	for _, thread := range threads {
+		if thread.id == takenBy.Goroutine {
+			holder = thread
+		}
+	}
 	if len(took) > 0 && took[0].isInService {
-		return recBlockedService(took, threads)
+		return recBlockedService(took, holder)
 	}
 	events, seen := []string{event("took_lock", took)}, map[recFrame]bool{}
-	for _, thread := range threads {
-		if len(seen) == 0 && thread.holds(took) {
-			events, seen[thread.frames[0]] = append(events, event("waits_with_lock", thread.frames)), true
-		}
+	// After a missing Unlock, the holder may rest in other code, which is innocent.
+	if holder.waitsForLock || holder.isPast(took) || len(took) > 0 && holder.lineIn(took[0]) > 0 {
+		events, seen[holder.frames[0]] = append(events, event("waits_with_lock", holder.frames)), true
 	}
 	// The service's call of Snapshot closes the classic circle, so it comes first.
 	waiters := 0

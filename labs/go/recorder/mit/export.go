@@ -18,6 +18,8 @@ type (
 	Field = recField
 	// Callers is the stack of a goroutine.
 	Callers = recCallers
+	// A Holder is a goroutine that takes a lock.
+	Holder = recHolder
 )
 
 var (
@@ -27,7 +29,8 @@ var (
 	// The student's files call these.
 	Mark, Applying = recMark, recApplying
 
-	Here, Blocked, ServiceWaits = recHere, recBlocked, recServiceWaits
+	Here, Goroutine       = recHere, recGoroutine
+	Blocked, ServiceWaits = recBlocked, recServiceWaits
 
 	AnswerOf, ReplyText, IsRefusal = recAnswerOf, recReplyText, recIsRefusal
 

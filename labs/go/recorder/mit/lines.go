@@ -18,14 +18,14 @@ func init() {
 
 type recMarkedLines struct {
 	lockedAt     int64 // in µs; 0 while the lock is free
-	lockedBy     recCallers
+	lockedBy     recHolder
 	peer         *recPeer
 	fields       map[*recField]*recWatch
 	applyChannel uintptr
 }
 
 func (l *recMarkedLines) locked() {
-	l.lockedBy = recHere()
+	l.lockedBy = recHolder{recGoroutine(), recHere()}
 	atomic.StoreInt64(&l.lockedAt, recNow())
 }
 

@@ -147,6 +147,10 @@ func raftSimPrintTurn(gp *g) {
 // RaftSimYield takes the place of Gosched, which would keep the turn.
 func RaftSimYield() { timeSleep(1000) }
 
+// RaftSimGoroutine returns the id of the current goroutine. It is a method, so that the recorder can
+// ask for it and still compile with Go's own runtime.
+func (*Func) RaftSimGoroutine() uint64 { return getg().goid }
+
 // Random numbers
 
 // raftSimMix is the output function of SplitMix64.

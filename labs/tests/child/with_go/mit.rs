@@ -8,7 +8,7 @@ use crate::student::Student;
 /// A Raft that misbehaves when a client proposes one of these commands.
 const TRAPS: &str = r#"package raft
 
-import "log"
+import ("log"; "time")
 
 var outside = make(chan int)
 
@@ -22,10 +22,31 @@ func (rf *Raft) trap(command interface{}) {
 		go rf.giveUp(struct{}{})
 	case "deadlock":
 		rf.mu.Lock()
+	case "again", "receive", "sleep", "loop", "earlier", "ends":
+		go rf.keepLock(command)
 	case "spin":
 		go func() { for !rf.killed() {} }()
 	case "channel":
 		<-outside
+	}
+}
+
+func (rf *Raft) keepLock(how interface{}) {
+	for round := 0; ; round++ {
+		if how == "earlier" && round > 0 {
+			make(chan int) <- round
+		}
+		rf.mu.Lock() // first
+		switch how {
+		case "again":
+			rf.mu.Lock() // second
+		case "receive":
+			<-make(chan int)
+		case "sleep":
+			time.Sleep(time.Hour)
+		case "ends":
+			return
+		}
 	}
 }
 
@@ -117,13 +138,24 @@ fn panics_deadlocks_and_loops_are_named_with_file_and_line() {
             student.assert_names(crash["error"].as_str().unwrap(), "traps.go", code);
             assert_ne!(run.leader(), leader, "the other peers go on");
         }
-        let (run, _) = after("deadlock");
-        let place = &run.expect(&json!({"do": "blocked", "how": "waits_with_lock"}))["source"][0];
-        student.assert_names(
-            &format!("raft/{}", place.as_str().unwrap()),
-            "traps.go",
-            "rf.mu.Lock()",
-        );
+        let holder = json!({"do": "blocked", "how": "waits_with_lock"});
+        for (command, code) in [
+            ("deadlock", "rf.mu.Lock()"),
+            ("again", "// second"),
+            ("receive", "<-make"),
+            ("sleep", "time.Hour"),
+            ("loop", "// first"),
+            ("earlier", "<- round"),
+        ] {
+            let (mut run, _) = after(command);
+            run.pass_ms(1_000);
+            let place = run.expect(&holder)["source"][0].as_str().unwrap();
+            student.assert_names(&format!("raft/{place}"), "traps.go", code);
+        }
+        let (mut run, _) = after("ends");
+        run.pass_ms(1_000);
+        run.expect(&json!({"do": "blocked", "how": "took_lock"}));
+        assert_eq!(run.find(&holder), None);
     });
 }
 

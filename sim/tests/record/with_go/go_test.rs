@@ -80,6 +80,7 @@ fn a_test_that_hangs_in_a_deadlock_shows_the_students_lines() {
     student.replace("raft.go", "\trf.advanceCommit()", "\trf.GetState()");
     let output = student.record("-run Basic -timeout 7s", 1);
     assert_has(&output, &["deadlocked", "in GetState, called from Start", "| rf.mu.Lock()"]);
+    assert_has(&output, &["blocks while holding the lock"]);
     for part in ["testing.", "no invariant", "no violation found"] {
         assert!(!output.contains(part), "{part:?} is in:\n{output}");
     }
