@@ -169,6 +169,7 @@ impl Member {
             program: self.identity.program.clone(),
             abandoned: self.identity.abandoned.clone(),
             removed_founders: self.identity.removed_founders.clone(),
+            listed_address: None,
             digest: self.digest(),
             running: None,
         }

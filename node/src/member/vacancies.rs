@@ -39,8 +39,8 @@ impl Member {
             && self.member_at(address).is_none();
         if is_vacant {
             // The receiver looks for a member in its list, which may not have the advertised address.
-            let mut greeting = self.greeting();
-            greeting.own.address = self.listed_address().cloned().unwrap_or(greeting.own.address);
+            let listed_address = self.listed_address().cloned();
+            let greeting = Greeting { listed_address, ..self.greeting() };
             self.send_to(address.into(), 0, NO_DISK, Body::Control(Control::Greeting(greeting)));
         }
         is_vacant
@@ -62,8 +62,9 @@ impl Member {
     }
 
     pub(super) fn receive_vacancy(&mut self, header: Header, greeting: &Greeting) -> Result<()> {
-        let mut members = greeting.others.values().chain([&greeting.own]);
-        let is_listed = members.any(|it| self.config.peers.contains(&it.address))
+        let members = greeting.others.values().chain([&greeting.own]);
+        let mut addresses = members.map(|it| &it.address).chain(&greeting.listed_address);
+        let is_listed = addresses.any(|it| self.config.peers.contains(it))
             && greeting.program == self.identity.program
             && !self.identity.abandoned.contains(&header.cluster);
         // Without a term it has neither voted nor stored an entry.

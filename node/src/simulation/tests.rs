@@ -643,6 +643,21 @@ fn a_wiped_member_rejoins_peers_that_advertise_other_names_than_the_listed_ones(
 }
 
 #[test]
+fn a_wiped_member_rejoins_peers_that_have_left_their_listed_addresses() {
+    let mut cluster = Cluster::of_three(0);
+    for (old, new) in [(0, 3), (1, 4)] {
+        cluster.crash(old);
+        cluster.machines.swap(old, new);
+        cluster.settle().unwrap();
+    }
+    cluster.wipe(2);
+    cluster.ask(3, Request::Remove(3)).unwrap();
+    cluster.pass(2).unwrap();
+    cluster.found(2, &THREE);
+    assert_eq!(cluster.ask(2, write(0)).unwrap(), "2");
+}
+
+#[test]
 fn a_founder_keeps_its_position_even_at_its_own_address() {
     let mut cluster = Cluster::of_three(0);
     cluster.crash(0);
