@@ -73,7 +73,9 @@ pub(super) fn parse_with(text: &str, choices: &[Choice]) -> Result<Parsed, Parse
     if text.len() > TEXT_BYTES_MAX {
         return Err(Problem::LongText.at(0));
     }
-    let of_variable = || read(&without_variable(text)?, choices).ok();
+    // On one line, `log = [[1, 1], [2, 1]]` is a single log. A line break must not change the answer.
+    let is_one_log = || read(&text.replace(['\r', '\n'], " "), choices).is_ok();
+    let of_variable = || read(&without_variable(text).filter(|_| !is_one_log())?, choices).ok();
     read(text, choices).or_else(|error| of_variable().ok_or(error))
 }
 

@@ -335,6 +335,14 @@ fn json_may_enclose_the_logs() {
 }
 
 #[test]
+fn a_line_break_does_not_turn_the_entries_of_one_log_into_peers() {
+    for text in ["log = [[1,1],\n[2,1],\n[3,2]]", "leader = [[1,1],[1,2],\r\n[2,3]]"] {
+        assert_eq!(parse(&text.replace(['\r', '\n'], "")).unwrap().lines.len(), 1);
+        assert!(parse(text).is_err(), "{text}");
+    }
+}
+
+#[test]
 fn a_list_of_terms_beside_the_logs_is_never_prose() {
     check_refused(&[
         ("S1: 1\nS2: 1\nThe third one has 1 1 2 since 3 days.", 3),
