@@ -235,6 +235,19 @@ mod with_go {
     }
 
     #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn after_a_missing_unlock_the_main_line_is_in_the_function_that_has_returned() {
+        let calls = ("raft.go", "\t\trf.tick()\n", "\t\trf.leak()\n\t\trf.tick()\n");
+        let leaks = (
+            "raft.go",
+            "func (rf *Raft) tick() {",
+            "func (rf *Raft) leak() { rf.mu.Lock() }\nfunc (rf *Raft) tick() {",
+        );
+        let text = lab(&[calls, leaks]).run("check src/raft --run ^quiet$ --count 1", 1);
+        assert_has(&text, &[", in leak, called from ticker", "blocks while holding the lock"]);
+    }
+
+    #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn a_cause_that_a_release_has_stored_in_part_a_can_be_fixed_there() {
         let folder = lab(&[]);

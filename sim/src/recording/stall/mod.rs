@@ -170,21 +170,35 @@ impl StallRow {
 
     /// The line that did what the headline says.
     pub fn main_quote(&self, recording: &Recording) -> Option<Quote> {
-        self.main_line.iter().chain(&self.lines).find_map(|line| recording.quote(*line))
+        let main_line = self.main_line.filter(|_| !self.has_returned_with_lock(recording));
+        main_line.iter().chain(&self.lines).find_map(|line| recording.quote(*line))
+    }
+
+    fn blocked_at(&self, wanted: Blockage, recording: &Recording) -> Option<Quote> {
+        let is_it =
+            |action: &Action| matches!(action, Action::Blocked { how, .. } if *how == wanted);
+        self.quoted(recording).into_iter().find(|(action, _)| is_it(action)).map(|it| it.1)
     }
 
     /// Returns true if the holder of a lock waits in a line that takes the same lock again.
     pub(crate) fn is_self_deadlock(&self, recording: &Recording) -> bool {
-        let quoted = self.quoted(recording);
-        let lock_in = |wanted| {
-            let is_it =
-                |action: &Action| matches!(action, Action::Blocked { how, .. } if *how == wanted);
-            let code = quoted.iter().find(|(action, _)| is_it(action))?.1.text()?;
+        let lock_in = |how| {
+            let quote = self.blocked_at(how, recording)?;
+            let code = quote.text()?;
             let (lock, _) = code.split_once(".Lock()").or(code.split_once(".RLock()"))?;
             // Two methods may have different names for their receiver.
-            lock.rsplit(['.', ' ']).next()
+            lock.rsplit(['.', ' ']).next().map(String::from)
         };
         lock_in(Blockage::TookLock).is_some_and(|it| lock_in(Blockage::WaitsWithLock) == Some(it))
+    }
+
+    /// Returns true if the function that took the lock has returned, and its caller locks again.
+    /// Then an `Unlock` is missing, and the second `Lock` is innocent.
+    fn has_returned_with_lock(&self, recording: &Recording) -> bool {
+        let [took, waits] = [Blockage::TookLock, Blockage::WaitsWithLock]
+            .map(|how| self.blocked_at(how, recording).map(|it| it.functions).unwrap_or_default());
+        let innermost_running = took.iter().position(|function| waits.contains(function));
+        innermost_running.is_some_and(|depth| depth > 0) && self.is_self_deadlock(recording)
     }
 
     pub(super) fn quotes(&self, recording: &Recording) -> Vec<Quote> {
