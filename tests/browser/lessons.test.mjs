@@ -152,3 +152,25 @@ test("a lesson's picture shows what the client has read, on a phone too", async 
     await page.close();
   }
 });
+
+test("a read gives away no answer, and a long one covers no leader", async (t) => {
+  const page = await open(await launch(t, PHONE), await serve(t), `?${QUIET}`);
+  await page.evaluate(() => {
+    const [key, value] = ["settings/printer/location", "second floor, beside the kitchen"];
+    const step = (command, more) => ({ text: "A step.", picture: "ring", commands: [command], play_us: 400_000, ...more });
+    const question = { text: "What was read?", answers: ["The location", "Nothing"], right: 0 };
+    const steps = [
+      step({ campaign: { peer: 1 } }),
+      step({ request: { op: { put: { key, value } }, to: 1 } }),
+      step({ request: { op: { get: { key } }, to: 1 } }, { question, reveal: { text: "The location.", play_us: 0 } }),
+    ];
+    window.raft.open({ scenario: { version: 1, seed: 1, peers: 5, settings: { election_tick: 10_000 } }, scene: { title: "A read", steps } });
+  });
+  await goToStep(page, 3);
+  await page.locator(".guesses button").first().waitFor();
+  assert.equal(await page.locator(".last-read").count(), 0);
+  await page.locator(".guesses button").first().click();
+  const read = await page.locator(".last-read", { hasText: "second floor" }).boundingBox();
+  const top = await page.locator(".lesson-ring .peer").first().boundingBox();
+  assert.ok(read.x + read.width <= top.x, JSON.stringify({ read, top }));
+});

@@ -310,4 +310,14 @@ test("paths can be told apart, and unsent text outlives the filter and the tool"
   await focused(editor);
   assert.equal(await editor.inputValue(), "1");
   await assertSound(page, browser);
+
+  await editor.fill("for the first run");
+  await press(page, keys[1], { exact: true });
+  await page.evaluate(() => window.raft.open({ scenario: { version: 1, seed: 2, peers: 3 } }));
+  await page.evaluate(() => window.raft.step(3_000));
+  await fill(page, [[keys[0], "2"]]);
+  await tool(page, "Store");
+  await press(page, keys[0], { exact: true });
+  await page.locator(".key-details").waitFor();
+  assert.equal(await editor.count(), 0);
 });

@@ -150,13 +150,15 @@ fn picture(
         (None, Some(Highlight::Peer { peer } | Highlight::Entry { peer, .. })) => vec![*peer],
         _ => Vec::from_iter(view.inside.map(|(peer, _)| peer)),
     };
+    // The reply may be the answer to the open question.
+    let shows_read = view.picture != Picture::Disks && !is_guessing(view);
     let logs = || {
         html! {
             <Deferred<LessonLogs>
                 panel={panel.clone()} is_disks={view.picture == Picture::Disks}
                 columns_max={if view.picture == Picture::Logs { u64::MAX } else { COLUMNS_MAX }}
                 shows_next_index={view.all_texts.contains("nextIndex")} peers={peers.clone()}
-                pointed={pointed.cloned()} highlight={view.highlight.clone()} shows_read={view.picture != Picture::Disks}
+                pointed={pointed.cloned()} highlight={view.highlight.clone()} {shows_read}
             />
         }
     };
@@ -176,7 +178,7 @@ fn picture(
             <div class="lesson-ring" hidden={!has_ring}>
                 if has_ring {
                     { ring(view, peers.clone(), in_event, props) }
-                    { panel.session.read(|now| last_read::last_read(now.world(), panel.lang)) }
+                    if shows_read { { panel.session.read(|now| last_read::last_read(now.world(), panel.lang)) } }
                 }
             </div>
             { members }

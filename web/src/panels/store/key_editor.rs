@@ -20,26 +20,30 @@ thread_local! {
 /// What the user has typed, and has neither written nor cancelled.
 #[derive(Clone)]
 struct Unsent {
+    /// Another run may have a key of the same name.
+    run_id: u64,
     /// `None` for a new key.
     of: Option<String>,
     new_name: String,
     value: EditedValue,
 }
 
-fn unsent(key: Option<&str>) -> Option<Unsent> {
-    UNSENT.with_borrow(|all| all.iter().find(|it| it.of.as_deref() == key).cloned())
+fn unsent(run_id: u64, key: Option<&str>) -> Option<Unsent> {
+    let is_it = |it: &&Unsent| it.run_id == run_id && it.of.as_deref() == key;
+    UNSENT.with_borrow(|all| all.iter().find(is_it).cloned())
 }
 
-pub(super) fn unsent_value(key: Option<&str>) -> Option<EditedValue> {
-    Some(unsent(key)?.value)
+pub(super) fn unsent_value(panel: &PanelProps, key: Option<&str>) -> Option<EditedValue> {
+    Some(unsent(panel.session.run_id(), key)?.value)
 }
 
 /// Restores the unsent text in the two fields. The callback keeps their text, or with false drops it.
 #[hook]
 fn use_unsent(props: &KeyEditorProps, name: &NodeRef, area: &NodeRef) -> Callback<bool> {
     let fields = (props.name.clone(), name.clone(), area.clone());
-    use_effect_with(fields.clone(), |(of, name, area)| {
-        if let Some(unsent) = unsent(of.as_deref()) {
+    let run_id = props.panel.session.run_id();
+    use_effect_with(fields.clone(), move |(of, name, area)| {
+        if let Some(unsent) = unsent(run_id, of.as_deref()) {
             name.cast::<HtmlInputElement>().inspect(|it| it.set_value(&unsent.new_name));
             area.cast::<HtmlTextAreaElement>().inspect(|it| it.set_value(&unsent.value.text));
         }
@@ -48,7 +52,8 @@ fn use_unsent(props: &KeyEditorProps, name: &NodeRef, area: &NodeRef) -> Callbac
     deferred_callback(move |keeps: bool| {
         let new_name = name.cast::<HtmlInputElement>().map(|it| it.value()).unwrap_or_default();
         let text = area.cast::<HtmlTextAreaElement>().map(|it| it.value()).unwrap_or_default();
-        let typed = Unsent { of: of.clone(), new_name, value: EditedValue { text, is_escaped } };
+        let value = EditedValue { text, is_escaped };
+        let typed = Unsent { run_id, of: of.clone(), new_name, value };
         UNSENT.with_borrow_mut(|all| {
             all.retain(|it| it.of != of);
             all.extend(keeps.then_some(typed));

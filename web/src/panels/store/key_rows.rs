@@ -150,7 +150,8 @@ fn details(
     panel: &PanelProps,
 ) -> Html {
     let editor = edited.setter();
-    let Some(value) = (**edited).clone().or_else(|| unsent_value(Some(&text(&line.key)))) else {
+    let Some(value) = (**edited).clone().or_else(|| unsent_value(panel, Some(&text(&line.key))))
+    else {
         let value = line.row.value.clone().or(line.row.deleted.clone()).unwrap_or_default();
         let on_edit = deferred_callback(move |_| {
             editor.set(Some(EditedValue::of(&text(&value))));

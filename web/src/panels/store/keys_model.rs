@@ -6,11 +6,12 @@ use bytes::Bytes;
 use raft_sim::{World, sorting};
 
 use crate::model::console::put_line;
+use crate::model::fitted_text::columns_of;
 use crate::model::replicas::{Holders, KeyList, KeyRow, Replicas, Versions};
 use crate::model::simulation::Simulation;
 
-/// A longer key widens the column of keys.
-const SHORT_KEY_BYTES: usize = 15;
+/// A wider key widens the column of keys.
+const SHORT_KEY_COLUMNS: usize = 15;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct KeyLine {
@@ -97,9 +98,14 @@ impl TableModel {
             rows: keys.len(),
             tab_stop: cursor.or(open).unwrap_or(start),
             total: replicas.newest.key_count(),
-            has_long_keys: keys.iter().any(|key| key.len() > SHORT_KEY_BYTES),
+            has_long_keys: keys.iter().any(|key| is_long(key)),
         }
     }
+}
+
+fn is_long(key: &[u8]) -> bool {
+    // No character has more columns than bytes, so most keys need no decoding.
+    key.len() > SHORT_KEY_COLUMNS && columns_of(&String::from_utf8_lossy(key)) > SHORT_KEY_COLUMNS
 }
 
 pub(super) fn text(bytes: &[u8]) -> String {
@@ -113,4 +119,10 @@ pub(super) fn as_commands(world: &World, filter: &str) -> String {
     list.update(&replicas);
     let line = |key: &Bytes| Some(put_line(&text(key), &text(replicas.newest.get(key)?)) + "\n");
     list.keys().iter().filter_map(line).collect()
+}
+
+#[test]
+fn a_key_is_long_by_its_width_and_not_by_its_bytes() {
+    let keys = ["数据库的地址", "настройки/порт", "数据库的主库地址", "settings/printer"];
+    assert_eq!(keys.map(|key| is_long(key.as_bytes())), [false, false, true, true]);
 }

@@ -52,7 +52,7 @@ enum Form {
 #[component]
 pub(crate) fn Store(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let form = use_state_eq(|| unsent_value(None).map(|_| Form::NewKey));
+    let form = use_state_eq(|| unsent_value(panel, None).map(|_| Form::NewKey));
     let copied = use_state(Html::default);
     // With these properties, a part is not drawn again just because time has passed.
     let still = PanelProps {
