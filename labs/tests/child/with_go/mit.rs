@@ -139,16 +139,17 @@ fn panics_deadlocks_and_loops_are_named_with_file_and_line() {
             assert_ne!(run.leader(), leader, "the other peers go on");
         }
         let holder = json!({"do": "blocked", "how": "waits_with_lock"});
-        for (command, code) in [
-            ("deadlock", "rf.mu.Lock()"),
-            ("again", "// second"),
-            ("receive", "<-make"),
-            ("sleep", "time.Hour"),
-            ("loop", "// first"),
-            ("earlier", "<- round"),
+        // Unless the holder waits for the lock itself, the report waits for another thread's timeout.
+        for (command, code, further_ms) in [
+            ("deadlock", "rf.mu.Lock()", 0),
+            ("again", "// second", 0),
+            ("loop", "// first", 0),
+            ("receive", "<-make", 1_000),
+            ("sleep", "time.Hour", 1_000),
+            ("earlier", "<- round", 1_000),
         ] {
             let (mut run, _) = after(command);
-            run.pass_ms(1_000);
+            run.pass_ms(further_ms);
             let place = run.expect(&holder)["source"][0].as_str().unwrap();
             student.assert_names(&format!("raft/{place}"), "traps.go", code);
         }
