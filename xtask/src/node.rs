@@ -45,6 +45,14 @@ impl Node {
     pub(crate) fn install_packages(&self, folder: &Path) -> Result<()> {
         sh::run(sh::command(&self.npm, folder).args(["ci", "--ignore-scripts", "--prefer-offline"]))
     }
+
+    /// Installs the packages that the editor imports, unless they are installed already.
+    ///
+    /// # Errors
+    /// npm fails.
+    pub(crate) fn install_editor_packages(&self, root: &Path) -> Result<()> {
+        sh::run(sh::command(&self.node, &root.join("web/editor")).arg("install.mjs"))
+    }
 }
 
 /// Finds Node.js. Installs it first if it is missing and that is possible.

@@ -56,7 +56,7 @@ impl Checkers {
         let settings = project.root.join("xtask").join("scripts");
         node.install_packages(&settings)?;
         // `tsc` needs the types of the packages that the editor imports.
-        sh::run(sh::command(&node.node, &project.root.join("web/editor")).arg("install.mjs"))?;
+        node.install_editor_packages(&project.root)?;
         let ruff = sh::executable(&tools::ruff().ensure(project)?, "ruff");
         Ok(Self { node: node.node, ruff, settings, scratch: project.target_dir() })
     }

@@ -24,6 +24,23 @@ pub(crate) fn command(program: impl AsRef<OsStr>, dir: &Path) -> Command {
     command
 }
 
+/// Like [`command`], for a program that gets only the processor time that others leave.
+#[cfg(not(windows))]
+pub(crate) fn at_low_priority(program: &Path, dir: &Path) -> Command {
+    let mut nice = command("nice", dir);
+    nice.args(["-n", "19"]).arg(program);
+    nice
+}
+
+/// Like [`command`], for a program that gets only the processor time that others leave.
+#[cfg(windows)]
+pub(crate) fn at_low_priority(program: &Path, dir: &Path) -> Command {
+    const IDLE_PRIORITY_CLASS: u32 = 0x40;
+    let mut idle = command(program, dir);
+    std::os::windows::process::CommandExt::creation_flags(&mut idle, IDLE_PRIORITY_CLASS);
+    idle
+}
+
 /// Prints the command line and runs `command`. The program writes to our stdout and stderr.
 ///
 /// # Errors

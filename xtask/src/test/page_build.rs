@@ -1,5 +1,4 @@
-//! Builds the release page in the background while the earlier test steps run. This saves time,
-//! because the linker uses only one core for minutes.
+//! Builds the release page in the background, on the cores that the earlier test steps leave idle.
 
 use std::fs::{self, File};
 use std::path::PathBuf;
@@ -7,9 +6,8 @@ use std::process::Child;
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::dist;
-use crate::page;
 use crate::project::Project;
+use crate::{dist, node, optimised, sh};
 
 /// A running build, and the file that receives its output.
 pub(super) struct PageBuild {
@@ -23,7 +21,11 @@ impl PageBuild {
     /// # Errors
     /// A tool is missing and cannot be installed, or the output cannot be written.
     pub(super) fn start(project: &Project) -> Result<Self> {
-        let mut build = dist::command(project, page::tool_with_tests(project)?)?;
+        // Otherwise the build and the step `scripts` could install them at the same time.
+        node::ensure()?.install_editor_packages(&project.root)?;
+        // The tests beside the build have timeouts, so it must not take their cores.
+        let tool = sh::at_low_priority(&optimised::program(project, "raft-page")?, &project.root);
+        let mut build = dist::command(project, tool)?;
         let output = project.target_dir().join("page-build.txt");
         let file =
             File::create(&output).with_context(|| format!("cannot write {}", output.display()))?;

@@ -34,8 +34,8 @@ pub(super) struct Step {
 
 /// Builds the page for the steps that test it.
 pub(super) const PAGE: &str = "page";
-/// [`PAGE`] does not build beside these first steps, because some of their tests have timeouts.
-pub(super) const ALONE: [&str; 4] = ["fmt", "imports", "native", "slow"];
+/// [`PAGE`] starts to build after these first steps, which should not wait for its tool to compile.
+pub(super) const ALONE: [&str; 3] = ["fmt", "imports", "native"];
 
 /// All steps in the order in which they run. The two that take seconds come first. The native tests
 /// follow: they say the most about a change, and later steps reuse their builds.
