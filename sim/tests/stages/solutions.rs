@@ -38,13 +38,13 @@ fn the_reference_passes_the_directed_checks_of_the_first_stage() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
+#[ignore = "slow: cargo xtask test slow-variants"]
 fn a_solution_in_another_style_passes_everything() {
     assert_passes(OTHER_STYLE, 11);
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
+#[ignore = "slow: cargo xtask test slow-variants"]
 fn a_slow_solution_that_sends_one_entry_at_a_time_reaches_every_check() {
     let changes = [
         ["6 + Math.floor(Math.random() * 7)", "20 + Math.floor(Math.random() * 20)"],
@@ -77,7 +77,7 @@ fn each_stage_has_a_solution_that_passes_it_and_fails_the_next() {
 
 /// A learner's timers differ from the reference's, and so do the runs of a check.
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
+#[ignore = "slow: cargo xtask test slow-variants"]
 fn a_partial_solution_passes_whatever_its_timers_draw() {
     // After three draws, a vote of an older term is on its way in `late-candidate`.
     for skipped in more_seeds().map_or(3..=3, |seeds| 1..=seeds / 50) {

@@ -29,9 +29,9 @@ fn ruled_out_by(style: &str) -> Vec<&'static str> {
 
 /// A test for each style, with the checks that it may rule out.
 macro_rules! styles {
-    ($($name:ident: $ruled_out:expr,)+) => {$(
+    (#[$step:meta] $($name:ident: $ruled_out:expr,)+) => {$(
         #[test]
-        #[ignore = "slow: cargo xtask test slow"]
+        #[$step]
         fn $name() {
             let wanted: &[&str] = &$ruled_out;
             assert_eq!(ruled_out_by(&stringify!($name).replace('_', "-")), wanted);
@@ -40,11 +40,16 @@ macro_rules! styles {
 }
 
 styles! {
-    etcd_progress: [],
+    #[ignore = "slow: cargo xtask test slow"]
     mit_lab: [],
+    pre_vote_flag: ["late-vote"],
+}
+
+styles! {
+    #[ignore = "slow: cargo xtask test slow-variants"]
+    etcd_progress: [],
     outbox: [],
     paper_timeouts: [],
-    pre_vote_flag: ["late-vote"],
     pre_vote_types: ["late-vote"],
     ready_loop: [],
     role_classes: [],

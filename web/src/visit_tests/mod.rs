@@ -111,7 +111,7 @@ fn the_table_of_two_random_visits_shows_the_real_stores() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
+#[ignore = "slow: cargo xtask test slow-variants"]
 fn the_table_of_random_visits_shows_the_real_stores_and_each_reason_to_lag() {
     let seen = check_tables(many_seeds());
     for case in ["deleted", "Down", "NoReplica", "NotReceived", "NotCommitted", "NeedsSnapshot"] {
@@ -120,7 +120,7 @@ fn the_table_of_random_visits_shows_the_real_stores_and_each_reason_to_lag() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
+#[ignore = "slow: cargo xtask test slow-variants"]
 fn every_caption_of_random_visits_is_true_and_every_outcome_is_told() {
     let counts = check_visits(many_seeds());
     let cases = OUTCOMES

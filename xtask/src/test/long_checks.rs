@@ -154,6 +154,10 @@ pub(super) fn nodes(project: &Project) -> Result<Outcome> {
     Ok(Outcome::Passed)
 }
 
+pub(super) fn slow_variants(project: &Project) -> Result<Outcome> {
+    optimised::run_ignored(project, "slow-variants", |_| Ok(())).map(|()| Outcome::Passed)
+}
+
 pub(super) fn lab_variants(project: &Project) -> Result<Outcome> {
     labs::test(project, "lab-variants").map(|()| Outcome::Passed)
 }

@@ -83,8 +83,9 @@ fn a_run_needs_only_the_programs_of_its_steps() {
 fn each_ignored_test_names_a_step_that_runs_it() {
     const NO_TESTS: [&str; 2] =
         ["a measurement", "a peer of the other tests, in a process of its own"];
-    const BY_REASON: [&str; 10] = [
+    const BY_REASON: [&str; 11] = [
         "slow",
+        "slow-variants",
         "scripts",
         "labs",
         "lab-variants",

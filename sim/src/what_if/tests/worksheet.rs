@@ -154,7 +154,7 @@ fn act_at_random(seeds: Range<u64>) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
+#[ignore = "slow: cargo xtask test slow-variants"]
 fn random_actions_keep_the_text_valid_and_every_offered_run_plays() {
     act_at_random(seeds(100));
 }

@@ -256,7 +256,7 @@ fn refusals(seeds: &Range<u64>, layout: Layout, wrong: &mut Vec<String>) -> u64 
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
+#[ignore = "slow: cargo xtask test slow-variants"]
 fn logs_in_any_text_are_found_or_the_text_is_refused() {
     check_texts(seeds(1));
 }
