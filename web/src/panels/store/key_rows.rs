@@ -118,12 +118,22 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
 fn key_parts(name: &str, shared_bytes: usize) -> [&str; 3] {
     // Other signs may join the one before them, as in Arabic or in an emoji.
     let stands_alone = |sign: char| sign.is_ascii_graphic() || ('一'..='鿿').contains(&sign);
-    let mut cuts = name.match_indices(stands_alone).map(|(at, _)| at);
+    // The parts are laid out from left to right, which would reorder such words.
+    let cuttable = &name[..name.find(is_right_to_left).unwrap_or(name.len())];
+    let mut cuts = cuttable.match_indices(stands_alone).map(|(at, _)| at);
     let early = cuts.clone().chain([name.len()]).take_while(|at| *at <= KEY_START);
     let first = early.last().unwrap_or(0);
     let second = cuts.find(|at| *at >= first.max(shared_bytes + KEY_DIFFERENCE));
     let (front, end) = name.split_at(second.unwrap_or(name.len()));
     [&front[..first], &front[first..], end]
+}
+
+/// The blocks that Unicode sets aside for Hebrew, Arabic and other right-to-left scripts.
+fn is_right_to_left(sign: char) -> bool {
+    matches!(
+        u32::from(sign),
+        0x590..=0x8ff | 0xfb1d..=0xfdff | 0xfe70..=0xfeff | 0x10800..=0x10fff | 0x1e800..=0x1efff
+    )
 }
 
 /// A write that is not applied yet is grey.
@@ -178,4 +188,23 @@ fn mark(holding: Holding, is_down: bool) -> Html {
 pub(super) fn legend(lang: Lang) -> Html {
     let item = |holding| html! { <span>{ mark(holding, false) }{ lang.holding(holding) }</span> };
     html! { <p class="replica-legend" aria-hidden="true">{ for [Holding::Same, Holding::Older, Holding::Missing].map(item) }</p> }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_that_run_from_right_to_left_stay_in_one_part() {
+        for words in ["مخزن/القاهرة/رف", "מחסן/חיפה/7/מדף"] {
+            for start in ["", "a/", "warehouses/of/the/east/"] {
+                let name = format!("{start}{words}");
+                for shared_bytes in 0..name.len() {
+                    let parts = key_parts(&name, shared_bytes);
+                    assert_eq!(parts.concat(), name);
+                    assert!(parts.iter().any(|it| it.contains(words)), "{parts:?}");
+                }
+            }
+        }
+    }
 }
