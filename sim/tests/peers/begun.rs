@@ -109,8 +109,15 @@ mod with_go {
         folder.replace("raft.go", "newLog(c.Storage)", "newLog(c.Storage.(*MemoryStorage))");
         assert_eq!(statuses(&folder.result(CHECK, 3)), []);
         // A failed test is no witness.
-        folder.replace("election.go", "r.countVote(r.id)", "");
-        assert_has(&folder.run(CHECK, 1), &["panic/newRaft"]);
+        folder.replace("election.go", "r.countVote(r.id)", "// no vote");
+        // Without `--count`, the causes are stored.
+        let check = "check raft --time 1ms";
+        assert_has(&folder.run(check, 1), &["panic/newRaft"]);
+        // The panic is doubtful again, but it is not absent.
+        folder.replace("election.go", "// no vote", "r.countVote(r.id)");
+        let result = folder.result(check, 3);
+        assert_ne!(result["fixed"], serde_json::json!([]));
+        assert_eq!(result["not_seen"], serde_json::json!([]));
     }
 
     #[test]

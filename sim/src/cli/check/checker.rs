@@ -319,6 +319,8 @@ impl<'a> Checker<'a> {
         let mut tracker = self.tracker.borrow_mut();
         if self.args.run.is_none() && tracker.is_started_wrongly() {
             self.summary.causes.retain(|cause| tracker.holds_with_any_start(cause));
+            // A dropped cause has shown, so it must not count as "not seen".
+            self.retried.retain(|known| !tracker.has_seen(known));
             self.summary.early_ends.push(NOT_STARTED.into());
             self.summary.not_done.insert(0, Gap::Other(NOT_STARTED.into()));
         }
