@@ -21,7 +21,7 @@ impl PageBuild {
     /// # Errors
     /// A tool is missing and cannot be installed, or the output cannot be written.
     pub(super) fn start(project: &Project) -> Result<Self> {
-        // Otherwise the build and the step `scripts` could install them at the same time.
+        // The build and the step `scripts` both need these packages, and must not run npm at once.
         node::ensure()?.install_editor_packages(&project.root)?;
         // The tests beside the build have timeouts, so it must not take their cores.
         let tool = sh::at_low_priority(&optimised::program(project, "raft-page")?, &project.root);

@@ -118,7 +118,7 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
 fn key_parts(name: &str, shared_bytes: usize) -> [&str; 3] {
     // Other signs may join the one before them, as in Arabic or in an emoji.
     let stands_alone = |sign: char| sign.is_ascii_graphic() || ('一'..='鿿').contains(&sign);
-    // The parts are laid out from left to right, which would reorder such words.
+    // Parts are laid out from left to right, so a cut would reorder right-to-left words.
     let cuttable = &name[..name.find(is_right_to_left).unwrap_or(name.len())];
     let mut cuts = cuttable.match_indices(stands_alone).map(|(at, _)| at);
     let early = cuts.clone().chain([name.len()]).take_while(|at| *at <= KEY_START);
