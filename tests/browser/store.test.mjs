@@ -182,6 +182,8 @@ test("every key can be reached, few are drawn, and looking changes nothing", asy
   await fill(page, users(400));
   const [keys, digest] = [users(400).map(([key]) => key).sort(), await page.evaluate(() => window.raft.digest())];
   await row(page, "user:399").getByRole("button").press("Enter");
+  // Opening a row moves the cursor to it, which would undo a key pressed before it is drawn.
+  await row(page, "user:399").locator(".key-details").waitFor();
   for (const [key, at] of [["End", 399], ["ArrowUp", 398], ["Home", 0]]) {
     await page.keyboard.press(key);
     await focused(row(page, keys[at]).getByRole("button"));
