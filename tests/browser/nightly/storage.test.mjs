@@ -10,6 +10,7 @@ import { PATIENCE_MS, SPEED, assertSound, open, state, until } from "../lib/clus
 import { QUIET, more } from "../lib/page.mjs";
 import { create, manage } from "../lib/saved.mjs";
 import { serve } from "../lib/server.mjs";
+import { drawn } from "../lib/views.mjs";
 
 const QUERY = `?speed=${SPEED}&${QUIET}`;
 
@@ -31,9 +32,29 @@ async function lifecycle(browser, page, state) {
   await session.send("Page.setWebLifecycleState", { state });
 }
 
+/** Runs in the page: counts the transactions that have not ended. */
+function countTransactions() {
+  const { transaction } = IDBDatabase.prototype;
+  window.transactions = 0;
+  IDBDatabase.prototype.transaction = function (...values) {
+    const begun = transaction.apply(this, values);
+    window.transactions += 1;
+    for (const end of ["complete", "abort"]) begun.addEventListener(end, () => (window.transactions -= 1));
+    return begun;
+  };
+}
+
+/** Stops the writes, as hiding a tab does before it is frozen. Frozen in a write, a tab keeps its lock. */
+async function stopWriting(page) {
+  await page.evaluate(() => window.raft.pause());
+  await drawn(page);
+  await until(page, () => window.transactions === 0);
+}
+
 /** A page whose saved cluster holds `value` at `k`, and what opens further ones. */
 async function keeps(t, value) {
   const browser = await launch(t);
+  await browser.context.addInitScript(countTransactions);
   const url = await serve(t);
   const another = () => open(browser, url, QUERY);
   const page = await another();
@@ -99,6 +120,7 @@ test("a tab in which somebody works is offered the saved cluster, and keeps its 
 
 test("a frozen tab that watched keeps nobody from the cluster", async (t) => {
   const { browser, page, another } = await keeps(t, "first");
+  await stopWriting(page);
   const watching = await another();
   await press(watching, "Watch");
   await notice(watching, /You are watching/).waitFor();
@@ -114,6 +136,7 @@ test("a frozen tab that watched keeps nobody from the cluster", async (t) => {
 
 test("a tab that is frozen lets the cluster go, and learns who has it when it wakes up", async (t) => {
   const { browser, page, another } = await keeps(t, "first");
+  await stopWriting(page);
   await lifecycle(browser, page, "frozen");
   const next = await another();
   await until(next, isSaved);
