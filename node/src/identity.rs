@@ -19,6 +19,10 @@ pub(crate) type Contacts = BTreeMap<u64, Contact>;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Contact {
     pub(crate) address: String,
+    /// Its address in its own list of peers, if it advertises another one. Releases up to 0.6.0
+    /// neither send this nor pass it on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) listed_address: Option<String>,
     /// A random id of its data. A member with another one has forgotten its votes.
     pub(crate) disk: u64,
     /// Grows with each start of the member.
@@ -43,6 +47,9 @@ impl Contact {
         let is_newer = other.start > self.start;
         if !other.address.is_empty() && (is_newer || self.address.is_empty()) {
             self.address.clone_from(&other.address);
+        }
+        if is_newer || other.start == self.start && self.listed_address.is_none() {
+            self.listed_address.clone_from(&other.listed_address);
         }
         if is_newer {
             (self.start, self.version, self.format) = (other.start, other.version, other.format);
@@ -111,5 +118,27 @@ impl Identity {
     pub(crate) fn save(&self, batches: &mut Batches) {
         let json = serde_json::to_vec(self).unwrap_or_default();
         batches.raft.put(KEY.into(), [&[self.format()], &json[..]].concat().into());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_listed_address_holds_until_the_next_start_even_if_an_old_release_drops_it() {
+        let mut known = Contact::default();
+        let listed = Some("db1:7100");
+        for (start, heard, expected) in [
+            (1, None, None),
+            (1, listed, listed),
+            (1, None, listed),
+            (2, None, None),
+            (1, listed, None),
+        ] {
+            let listed_address = heard.map(String::from);
+            known.merge(&Contact { start, listed_address, ..Contact::default() });
+            assert_eq!(known.listed_address.as_deref(), expected);
+        }
     }
 }

@@ -153,9 +153,6 @@ pub(crate) struct Greeting {
     pub(crate) abandoned: BTreeSet<u64>,
     #[serde(default)]
     pub(crate) removed_founders: BTreeSet<String>,
-    /// For a vacant address: the sender's address in its list of peers. It may run elsewhere.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) listed_address: Option<String>,
     /// The sender's applied index, and the digest of its state there.
     pub(crate) digest: Option<(u64, u64)>,
     /// The sequence number of the receiver's batch, while the sender runs it in a long round.

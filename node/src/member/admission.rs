@@ -169,7 +169,6 @@ impl Member {
             program: self.identity.program.clone(),
             abandoned: self.identity.abandoned.clone(),
             removed_founders: self.identity.removed_founders.clone(),
-            listed_address: None,
             digest: self.digest(),
             running: None,
         }

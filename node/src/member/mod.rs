@@ -480,6 +480,7 @@ fn identity_at_start(mut identity: Identity, config: &Config, now_ms: u64) -> Re
     identity.abandoned.extend(config.abandon_cluster);
     let is_by_id = positions_are_ids(&identity, config);
     identity.own.address.clone_from(&config.address);
+    identity.own.listed_address = listed_address(config).cloned();
     for (id, address) in (1..).zip(&config.peers) {
         if is_by_id && id != identity.id && is_connectable(address) {
             identity.others.entry(id).or_default().address.clone_from(address);
@@ -490,6 +491,11 @@ fn identity_at_start(mut identity: Identity, config: &Config, now_ms: u64) -> Re
     }
     founding::check_restart(&identity)?;
     Ok(identity)
+}
+
+fn listed_address(config: &Config) -> Option<&String> {
+    let (_, address) = (1..).zip(&config.peers).find(|(at, _)| Some(*at) == config.position)?;
+    (is_connectable(address) && *address != config.address).then_some(address)
 }
 
 /// After a replacement or a restore, the list may not be in the order of the member ids. A node then

@@ -11,7 +11,6 @@ use raft_kv::{Batches, Engines};
 
 use super::founding::is_founder;
 use super::{Member, open_store};
-use crate::address::is_connectable;
 use crate::bootstrap;
 use crate::error::Result;
 use crate::identity::{Contact, Identity};
@@ -38,18 +37,10 @@ impl Member {
             && self.member(self.id()).is_some()
             && self.member_at(address).is_none();
         if is_vacant {
-            // The receiver looks for a member in its list, which may not have the advertised address.
-            let listed_address = self.listed_address().cloned();
-            let greeting = Greeting { listed_address, ..self.greeting() };
-            self.send_to(address.into(), 0, NO_DISK, Body::Control(Control::Greeting(greeting)));
+            let greeting = Body::Control(Control::Greeting(self.greeting()));
+            self.send_to(address.into(), 0, NO_DISK, greeting);
         }
         is_vacant
-    }
-
-    fn listed_address(&self) -> Option<&String> {
-        let (_, address) =
-            (1..).zip(&self.config.peers).find(|(at, _)| Some(*at) == self.config.position)?;
-        is_connectable(address).then_some(address)
     }
 
     /// Returns true if the greeting comes from a founder at a vacant address. It takes its position
@@ -63,7 +54,7 @@ impl Member {
 
     pub(super) fn receive_vacancy(&mut self, header: Header, greeting: &Greeting) -> Result<()> {
         let members = greeting.others.values().chain([&greeting.own]);
-        let mut addresses = members.map(|it| &it.address).chain(&greeting.listed_address);
+        let mut addresses = members.flat_map(|it| it.listed_address.iter().chain([&it.address]));
         let is_listed = addresses.any(|it| self.config.peers.contains(it))
             && greeting.program == self.identity.program
             && !self.identity.abandoned.contains(&header.cluster);

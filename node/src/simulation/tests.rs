@@ -643,6 +643,27 @@ fn a_wiped_member_rejoins_peers_that_advertise_other_names_than_the_listed_ones(
 }
 
 #[test]
+fn a_wiped_member_rejoins_if_it_first_hears_from_a_member_without_a_list() {
+    let mut cluster = Cluster::empty(0);
+    let line = |id| Start::Fixed(id, THREE.map(|it| format!("listed-{}", address(it))).into());
+    (1..).zip(THREE).for_each(|(id, machine)| cluster.start(machine, line(id)));
+    cluster.act(3, &Action::Start(0));
+    cluster.ask(3, write(0)).unwrap();
+    cluster.wipe(2);
+    cluster.ask(3, Request::Remove(3)).unwrap();
+    cluster.pass(20).unwrap();
+    [0, 1, 3].into_iter().for_each(|machine| cluster.crash(machine));
+    cluster.pass(2).unwrap();
+    cluster.restart(3);
+    cluster.start(2, line(3));
+    cluster.pass(30).unwrap();
+    assert!(cluster.machines[2].member.is_some());
+    [0, 1].into_iter().for_each(|machine| cluster.restart(machine));
+    cluster.pass(50).unwrap();
+    assert_eq!(cluster.ask(2, write(0)).unwrap(), "2");
+}
+
+#[test]
 fn a_wiped_member_rejoins_peers_that_have_left_their_listed_addresses() {
     let mut cluster = Cluster::of_three(0);
     for (old, new) in [(0, 3), (1, 4)] {
