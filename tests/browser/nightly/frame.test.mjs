@@ -29,9 +29,15 @@ const places = (page, parts) =>
   page.evaluate((parts) => {
     const isVisible = ({ top, width }) => width > 0 && top < innerHeight;
     const edges = ({ left, top, right, bottom }) => [left, top, right, Math.min(bottom, innerHeight)];
+    // In a wide font, a phone's buttons cut off the end of the name. Its letters must still stay.
+    const box = (element) => {
+      const contents = new Range();
+      contents.selectNodeContents(element);
+      return (element.matches(".page-name") ? contents : element).getBoundingClientRect();
+    };
     const all = (part) =>
       [...document.querySelectorAll(part)]
-        .map((element) => element.getBoundingClientRect())
+        .map(box)
         .filter(isVisible)
         .map(edges);
     return Object.fromEntries(parts.map((part) => [part, all(part)]));
