@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { defer } from "./cleanup.mjs";
+import { PATIENCE_MS } from "./cluster.mjs";
 import { DIST } from "./server.mjs";
 
 /** A copy of the built page in a folder of its own, removed when the test `t` ends. */
@@ -67,6 +68,13 @@ export const kept = (page) =>
     const name = (await caches.keys()).find((name) => name.startsWith("raft-playground "));
     return (await (await caches.open(name)).keys()).map(({ url }) => new URL(url).pathname);
   });
+
+/** What the page says of visits without a network: "" is that it opens. */
+export async function offline(page) {
+  const isTold = () => document.documentElement.dataset.offline !== undefined;
+  await page.waitForFunction(isTold, null, { timeout: PATIENCE_MS });
+  return page.evaluate(() => document.documentElement.dataset.offline);
+}
 
 /** The commit that the page says it is. */
 export const commitOf = (page) => page.evaluate(() => document.documentElement.dataset.commit);

@@ -9,7 +9,7 @@ import { test } from "node:test";
 import { launch } from "../lib/browser.mjs";
 import { assertSound, open, PATIENCE_MS } from "../lib/cluster.mjs";
 import { more } from "../lib/page.mjs";
-import { commitOf, copyOfPage, kept, nextScripts } from "../lib/release.mjs";
+import { commitOf, copyOfPage, kept, nextScripts, offline } from "../lib/release.mjs";
 import { serve } from "../lib/server.mjs";
 
 const QUERY = "?seed=42&paused=1";
@@ -18,13 +18,6 @@ const launchKeeping = (t) => launch(t, { serviceWorkers: "allow" });
 
 const started = (page) =>
   page.waitForFunction(() => window.raft !== undefined, null, { timeout: PATIENCE_MS });
-
-/** What the page says of visits without a network: "" is that it opens. */
-async function offline(page) {
-  const isTold = () => document.documentElement.dataset.offline !== undefined;
-  await page.waitForFunction(isTold, null, { timeout: PATIENCE_MS });
-  return page.evaluate(() => document.documentElement.dataset.offline);
-}
 
 // Each runs in the page, for every file that is kept, and gets its cache, its address and its bytes.
 const DAMAGES = {

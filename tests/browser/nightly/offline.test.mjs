@@ -7,7 +7,7 @@ import { test } from "node:test";
 
 import { launch } from "../lib/browser.mjs";
 import { assertSound, leader, open, PATIENCE_MS } from "../lib/cluster.mjs";
-import { commitOf, copyOfPage, kept, nextRelease } from "../lib/release.mjs";
+import { commitOf, copyOfPage, kept, nextRelease, offline } from "../lib/release.mjs";
 import { serve } from "../lib/server.mjs";
 
 /** A browser that may keep pages; the other tests' may not, so that none sees another's. */
@@ -56,6 +56,7 @@ test("what the browser has lost of the page is kept again by the next visit", as
   await kept(page);
   await page.reload();
   await started(page);
+  assert.equal(await offline(page), "");
   await page.evaluate(async () => {
     for (const name of await caches.keys()) {
       const cache = await caches.open(name);
@@ -64,6 +65,8 @@ test("what the browser has lost of the page is kept again by the next visit", as
   });
   await page.reload();
   await started(page);
+  // The page does not wait for a slow repair of the cache.
+  assert.equal(await offline(page), "");
   await browser.context.setOffline(true);
   await page.reload();
   await started(page);
