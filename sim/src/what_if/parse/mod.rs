@@ -83,7 +83,9 @@ pub(super) fn parse_with(text: &str, choices: &[Choice]) -> Result<Parsed, Parse
 fn without_variable(text: &str) -> Option<String> {
     let (name, lists) = text.split_once('=')?;
     let is_name = name.trim().chars().all(|sign| sign.is_alphabetic() || sign == '_');
-    (is_name && lists.trim_start().starts_with("[["))
+    // On one line, a comment would hide the lists after it.
+    let is_bare = lists.chars().all(|sign| sign.is_ascii_digit() || "[],; \t\r\n".contains(sign));
+    (is_name && is_bare && lists.trim_start().starts_with("[["))
         .then(|| name.matches('\n').chain([lists]).collect())
 }
 

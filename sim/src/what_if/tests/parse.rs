@@ -338,7 +338,12 @@ fn json_may_enclose_the_logs() {
 fn a_line_break_does_not_turn_the_entries_of_one_log_into_peers() {
     for text in ["log = [[1,1],\n[2,1],\n[3,2]]", "leader = [[1,1],[1,2],\r\n[2,3]]"] {
         assert_eq!(parse(&text.replace(['\r', '\n'], "")).unwrap().lines.len(), 1);
-        assert!(parse(text).is_err(), "{text}");
+        for remark in ["", " # first", " // 2 more", "\n# first", " (old)", "\n"] {
+            let inside = text.replacen('\n', &format!("{remark}\n"), 1);
+            for text in [inside, format!("{text}{remark}"), format!("{text};{remark}")] {
+                assert!(parse(&text).is_err(), "{text}");
+            }
+        }
     }
 }
 
