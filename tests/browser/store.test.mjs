@@ -323,3 +323,35 @@ test("paths can be told apart, and unsent text outlives the filter and the tool"
   await page.locator(".key-details").waitFor();
   assert.equal(await editor.count(), 0);
 });
+
+test("long keys of any script can be told apart by their start, or by a final number", async (t) => {
+  const { page } = await start(t);
+  await page.evaluate(() => window.raft.pause());
+  const pairs = [
+    ["חיפה", "עכו"].map((town) => `site/${town}/warehouse/scheduler/nightly-jobs/settings`),
+    [1, 2].map((shelf) => `${"מחסן/".repeat(12)}${shelf}`),
+    ["север", "запад"].map((side) => `${side}${" склад".repeat(10)}`),
+  ];
+  await fill(page, pairs.flat().map((key) => [key, "1"]));
+  const alike = [];
+  for (const pair of pairs) {
+    const look = (key) => row(page, key).getByRole("button").screenshot();
+    if ((await look(pair[0])).equals(await look(pair[1]))) alike.push(pair);
+  }
+  assert.deepEqual(alike, []);
+});
+
+test("a click expands one of several values, and the next click still hits its button", async (t) => {
+  const { page } = await start(t);
+  const down = ((await leader(page)) % 5) + 1;
+  await page.evaluate(() => window.raft.pause());
+  await fill(page, [["notes", "a\nb\nc\nold"]]);
+  await page.evaluate((id) => window.raft.crash(id), down);
+  await fill(page, [["notes", "a\nb\nc\nnew"]]);
+  await press(page, "notes", { exact: true });
+  const value = page.locator(".holders pre").first();
+  await value.click();
+  assert.equal(await value.evaluate((it) => it.scrollHeight - it.clientHeight), 0);
+  await press(page, "Edit");
+  await page.getByRole("textbox", { name: "Value" }).waitFor();
+});

@@ -26,6 +26,8 @@ const LONG_VALUE_BYTES: usize = 1_024;
 /// `KEY_DIFFERENCE` bytes after the place where the key differs from its neighbours.
 const KEY_START: usize = 12;
 const KEY_DIFFERENCE: usize = 6;
+/// A key that cannot be split there keeps up to this many ASCII characters of its end in sight.
+const KEY_END: usize = 6;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct KeyRowsProps {
@@ -90,7 +92,6 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
         });
     });
     let name = one_line(&line.key);
-    let [start, middle, end] = key_parts(&name, line.shared_bytes);
     let marks =
         holdings.iter().zip(&view.peers).map(|(holding, (_, is_down))| mark(*holding, *is_down));
     let same = holdings.iter().filter(|it| **it == Holding::Same).count();
@@ -101,9 +102,7 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
                     data-at={line.at.to_string()} tabindex={if line.at == view.tab_stop { "0" } else { "-1" }}
                     aria-expanded={is_open.to_string()} aria-label={name.clone()} title={name.clone()}
                 >
-                    { start }
-                    if !middle.is_empty() { <span class="key-middle"><bdi dir="ltr">{ middle }</bdi></span> }
-                    if !end.is_empty() { <span class="key-end"><bdi dir="ltr">{ end }</bdi></span> }
+                    { key_label(&name, line.shared_bytes) }
                 </button>
             </th>
             <td translate="no">{ value(&line.row, lang) }</td>
@@ -115,24 +114,33 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
     }
 }
 
-fn key_parts(name: &str, shared_bytes: usize) -> [&str; 3] {
-    // Other signs may join the one before them, as in Arabic or in an emoji.
-    let stands_alone = |sign: char| sign.is_ascii_graphic() || ('一'..='鿿').contains(&sign);
-    // Parts are laid out from left to right, so a cut would reorder right-to-left words.
-    let cuttable = &name[..name.find(is_right_to_left).unwrap_or(name.len())];
-    let mut cuts = cuttable.match_indices(stands_alone).map(|(at, _)| at);
-    let early = cuts.clone().chain([name.len()]).take_while(|at| *at <= KEY_START);
-    let first = early.last().unwrap_or(0);
-    let second = cuts.find(|at| *at >= first.max(shared_bytes + KEY_DIFFERENCE));
-    let (front, end) = name.split_at(second.unwrap_or(name.len()));
-    [&front[..first], &front[first..], end]
+fn key_label(name: &str, shared_bytes: usize) -> Html {
+    let Some([start, middle, end]) = key_parts(name, shared_bytes) else {
+        let kept = name.bytes().rev().take(KEY_END).take_while(u8::is_ascii).count();
+        let (start, end) = name.split_at(name.len() - kept);
+        return html! { <><span>{ start }</span>{ end }</> };
+    };
+    html! {
+        <>
+            { start }
+            if !middle.is_empty() { <span class="key-middle"><bdi dir="ltr">{ middle }</bdi></span> }
+            if !end.is_empty() { <span class="key-end"><bdi dir="ltr">{ end }</bdi></span> }
+        </>
+    }
 }
 
-/// The blocks that Unicode sets aside for Hebrew, Arabic and other right-to-left scripts.
-fn is_right_to_left(sign: char) -> bool {
+fn key_parts(name: &str, shared_bytes: usize) -> Option<[&str; 3]> {
+    let first = name.floor_char_boundary(KEY_START);
+    let second = name.ceil_char_boundary(first.max(shared_bytes + KEY_DIFFERENCE));
+    name.chars().all(stands_alone).then(|| [&name[..first], &name[first..second], &name[second..]])
+}
+
+/// Latin, Greek, Cyrillic and CJK. Other signs may join their neighbours, as in an emoji, or run
+/// from right to left, so that a split would reorder the words.
+fn stands_alone(sign: char) -> bool {
     matches!(
         u32::from(sign),
-        0x590..=0x8ff | 0xfb1d..=0xfdff | 0xfe70..=0xfeff | 0x10800..=0x10fff | 0x1e800..=0x1efff
+        ..0x300 | 0x370..0x483 | 0x3000..0x3099 | 0x30a0..0xa000 | 0xac00..0xd7a4 | 0xff01..0xff5f
     )
 }
 
@@ -195,15 +203,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_that_run_from_right_to_left_stay_in_one_part() {
-        for words in ["مخزن/القاهرة/رف", "מחסן/חיפה/7/מדף"] {
+    fn a_key_with_right_to_left_words_or_joined_signs_is_not_split_at_its_difference() {
+        for words in ["مخزن/القاهرة/رف", "מחסן/חיפה/7/מדף", "गोदाम", "e\u{301}", "👍🏽"]
+        {
             for start in ["", "a/", "warehouses/of/the/east/"] {
-                let name = format!("{start}{words}");
-                for shared_bytes in 0..name.len() {
-                    let parts = key_parts(&name, shared_bytes);
-                    assert_eq!(parts.concat(), name);
-                    assert!(parts.iter().any(|it| it.contains(words)), "{parts:?}");
-                }
+                assert_eq!(key_parts(&format!("{start}{words}"), start.len()), None);
+            }
+        }
+    }
+
+    #[test]
+    fn the_parts_make_up_the_key() {
+        for name in ["", "a", "склад на востоке", "仓库：东区/第三排"] {
+            for shared_bytes in 0..=name.len() {
+                assert_eq!(key_parts(name, shared_bytes).unwrap().concat(), name);
             }
         }
     }

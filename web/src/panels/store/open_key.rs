@@ -68,12 +68,17 @@ fn group(
     why: Html,
     lang: Lang,
 ) -> Html {
+    // The value stays expanded. If it shrank on losing the focus, the target of that click would move.
+    let onfocus = |event: FocusEvent| {
+        let value: web_sys::Element = event.target_unchecked_into();
+        let _ = value.set_attribute("data-expanded", "");
+    };
     html! {
         <div>
             <dt>{ capital(lang.peers(peers)) }</dt>
             <dd>
                 if let Some(value) = value {
-                    <pre {class} tabindex="0" translate="no">{ Reply::visible(&text(value)) }</pre>
+                    <pre {class} {onfocus} tabindex="0" translate="no">{ Reply::visible(&text(value)) }</pre>
                 } else {
                     <i {class}>{ lang.absent() }</i>
                 }
