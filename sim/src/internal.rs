@@ -44,7 +44,7 @@ pub use crate::recording::clients::{
 };
 pub use crate::recording::coverage::{Coverage, Met, coverage_of};
 pub use crate::recording::facts::{
-    Panic, expect_only_elections, package_of, panic_in, stage_of, stall_in,
+    Panic, expect_only_elections, origin_line, package_of, panic_in, stage_of, stall_in,
 };
 pub use crate::recording::harm::{
     is_about_stall, is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,

@@ -166,9 +166,9 @@ impl Code {
         }
     }
 
-    /// Adds what only the lab's files tell. Returns a line that adds the same to the recording's file.
-    pub(crate) fn annotate(&self, recording: &mut Recording, package: &str) -> String {
-        add_quotes(recording, package, &|file| self.lab.source(file))
+    /// Adds what only the lab's files tell.
+    pub(crate) fn annotate(&self, recording: &mut Recording, package: &str) {
+        add_quotes(recording, package, &|file| self.lab.source(file));
     }
 }
 

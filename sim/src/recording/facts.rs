@@ -35,6 +35,11 @@ pub fn expect_only_elections(recording: &mut Recording) {
     }
 }
 
+/// A line for the recording's file, with its quotes and what else is known about the run.
+pub fn origin_line(recording: &Recording) -> String {
+    recording.origin.to_string()
+}
+
 /// The name of the Go package that ran; empty if the recording does not say it.
 pub fn package_of(recording: &Recording) -> &str {
     &recording.origin.package

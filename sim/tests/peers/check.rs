@@ -243,8 +243,24 @@ mod with_go {
             "func (rf *Raft) tick() {",
             "func (rf *Raft) leak() { rf.mu.Lock() }\nfunc (rf *Raft) tick() {",
         );
-        let text = lab(&[calls, leaks]).run("check src/raft --run ^quiet$ --count 1", 1);
-        assert_has(&text, &[", in leak, called from ticker", "blocks while holding the lock"]);
+        for run in ["^quiet$", "Initial"] {
+            let text =
+                lab(&[calls, leaks]).run(&format!("check src/raft --run {run} --count 1"), 1);
+            assert_has(&text, &[", in leak, called from ticker", "blocks while holding the lock"]);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn leaders_in_a_deadlock_fail_the_part_on_elections() {
+        let twice = (
+            "raft.go",
+            "switch now := time.Now(); {",
+            "if rf.role == Leader { rf.mu.Lock() } // again\nswitch now := time.Now(); {",
+        );
+        let peers = "peers src/raft --part A --scenario quiet";
+        assert_has(&lab(&[twice]).run(peers, 1), &["// again"]);
+        lab(&[]).run(peers, 0);
     }
 
     #[test]

@@ -172,7 +172,7 @@ impl Subject {
     /// Adds to a run's recording what only the user's files tell.
     fn annotate(&self, run: &mut Run) {
         match &self.source {
-            Source::Lab(code) => drop(code.annotate(&mut run.recording, code.package())),
+            Source::Lab(code) => code.annotate(&mut run.recording, code.package()),
             Source::Script(file) => file.script.quote_in(&mut run.recording),
             Source::Unknown => {}
         }

@@ -28,7 +28,15 @@ pub(super) fn check_deadline(
         Evidence::Healthy { peers: Peers(ids.clone()) },
     );
     let peer = |id: &u64| &cluster[position(*id)];
-    if recording.has(Content::Roles) && !ids.iter().map(peer).any(RecordedPeer::leads) {
+    // A leader keeps its role in a deadlock, and without commands nothing else would fail. A wait
+    // that began during the faults may still end.
+    let is_deadlocked = |id: &u64| {
+        let lines =
+            recording.deadlock_lines(recording.number_of(*id), recording.events[line].at_us);
+        lines.first().is_some_and(|first| recording.events[*first].at_us > *since_us)
+    };
+    let leads = |id| peer(id).leads() && !(recording.origin.elections_only && is_deadlocked(id));
+    if recording.has(Content::Roles) && !ids.iter().any(leads) {
         return findings.add(
             Symptom::NoLeader,
             None,
