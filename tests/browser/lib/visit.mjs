@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 
 import { state, until } from "./cluster.mjs";
+import { memoryOnly } from "./saved.mjs";
 import { breakDatabase } from "./store.mjs";
 import { drawn } from "./views.mjs";
 
@@ -89,12 +90,14 @@ export class Visit {
     // When this is saved, no transaction is left that could fail before the next write is sent.
     await this.write();
     if (fault !== "size") await this.page.evaluate(breakDatabase, fault);
-    while (await this.page.getByText("saved", { exact: true }).count()) {
+    // The state decides, because a busy page draws its label later.
+    while ((await state(this.page)).saved) {
       const key = `k${this.steps.push("put")}`;
       const result = await request(this.page, "put", key, "v".repeat(fault === "size" ? 65_536 : 1));
       if (result === "ok") this.writes.push({ key });
       else assert.equal(result, "unknown");
     }
+    await memoryOnly(this.page).waitFor();
     await this.reload();
   }
 
