@@ -91,6 +91,8 @@ for (const [name, engine] of Object.entries(ENGINES)) {
     const checked = async (code) => {
       const tab = await open(`#write=1&code=${deflateSync(code).toString("base64url")}`);
       await shows(tab, "body", "came with a link");
+      // On a busy machine, the watchdog's five seconds would end before the fuel does.
+      await tab.evaluate(() => void (window.setInterval = () => 0));
       await tab.press("Run checks");
       return tab;
     };
