@@ -4,25 +4,36 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { launch } from "../lib/browser.mjs";
-import { PATIENCE_MS, SPEED, assertSound, leader, open, until } from "../lib/cluster.mjs";
+import { PATIENCE_MS, assertSound, leader, open, until } from "../lib/cluster.mjs";
 import { QUIET, tool } from "../lib/page.mjs";
 import { serve } from "../lib/server.mjs";
 
-async function start(t, query = `?memory=1&speed=${SPEED}&${QUIET}`) {
+async function start(t, query = `?memory=1&paused=1&${QUIET}`) {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), query);
   await tool(page, "Events");
   return { browser, page };
 }
 
+/**
+ * Steps until a peer leads and has sent heartbeats, and resolves to its id. A run that plays would
+ * forget the details of the election while a busy machine gets to the test's next line.
+ */
+async function elect(page) {
+  await page.evaluate(() => {
+    while (!window.raft.state().peers.some((peer) => peer.up && peer.role === "leader")) window.raft.step();
+    window.raft.step(200);
+  });
+  return leader(page);
+}
+
 const lines = (page) => page.getByRole("list", { name: "Events, latest first" }).locator("li");
 
 test("the end of a leader and the election after it are told with their reasons", async (t) => {
   const { browser, page } = await start(t);
-  const old = await leader(page);
+  const old = await elect(page);
   await page.evaluate((id) => window.raft.crash(id), old);
-  await until(page, ({ peers }, dead) => peers.some((peer) => peer.id !== dead && peer.role === "leader"), old);
-  await page.evaluate(() => window.raft.pause());
+  await elect(page);
   const told = (text) => lines(page).filter({ hasText: text }).first().waitFor({ timeout: PATIENCE_MS });
   await told(`The leader, peer ${old}, crashed`);
   await told(/Peer \d starts term \d+ .*votes/);
@@ -49,8 +60,7 @@ test("the end of a leader and the election after it are told with their reasons"
 
 test("the list shows what matters, a topic, or every message, and the lines of a peer", async (t) => {
   const { browser, page } = await start(t);
-  const leading = await leader(page);
-  await page.evaluate(() => window.raft.pause());
+  const leading = await elect(page);
   const heartbeats = lines(page).filter({ hasText: "eartbeat" });
   assert.equal(await heartbeats.count(), 0);
   const filter = (name) => page.getByRole("radio", { name }).click();
@@ -75,8 +85,7 @@ test("the list shows what matters, a topic, or every message, and the lines of a
 
 test("arrows explain line after line, and Enter goes to the moment", async (t) => {
   const { browser, page } = await start(t);
-  await leader(page);
-  await page.evaluate(() => window.raft.pause());
+  await elect(page);
   const rows = lines(page).getByRole("button");
   await rows.first().focus();
   await page.keyboard.press("ArrowDown");
