@@ -190,7 +190,7 @@ fn was_removed(id: u64) -> String {
 }
 
 /// An address that is not known yet agrees with any other.
-fn lists_agree(one: &[String], other: &[String]) -> bool {
+pub(super) fn lists_agree(one: &[String], other: &[String]) -> bool {
     let agree = |(a, b): (&String, &String)| a == b || !is_connectable(a) || !is_connectable(b);
     !one.is_empty() && one.len() == other.len() && one.iter().zip(other).all(agree)
 }

@@ -9,6 +9,7 @@
 use raft_core::EntryId;
 use raft_kv::{Batches, Engines};
 
+use super::admission::lists_agree;
 use super::founding::is_founder;
 use super::{Member, open_store};
 use crate::bootstrap;
@@ -53,8 +54,12 @@ impl Member {
     }
 
     pub(super) fn receive_vacancy(&mut self, header: Header, greeting: &Greeting) -> Result<()> {
-        let members = greeting.others.values().chain([&greeting.own]);
-        let mut addresses = members.flat_map(|it| it.listed_address.iter().chain([&it.address]));
+        // A member may have left its listed address to another cluster, whose list then differs.
+        let has_same_list = lists_agree(&self.config.peers, &greeting.founders);
+        let mut addresses =
+            greeting.others.values().chain([&greeting.own]).flat_map(|it| {
+                it.listed_address.iter().filter(|_| has_same_list).chain([&it.address])
+            });
         let is_listed = addresses.any(|it| self.config.peers.contains(it))
             && greeting.program == self.identity.program
             && !self.identity.abandoned.contains(&header.cluster);

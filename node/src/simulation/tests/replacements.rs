@@ -94,8 +94,8 @@ fn a_wiped_member_rejoins_if_it_first_hears_from_a_member_without_a_list() {
     assert_eq!(cluster.ask(2, write(0)).unwrap(), "2");
 }
 
-#[test]
-fn a_wiped_member_rejoins_peers_that_have_left_their_listed_addresses() {
+/// Two members have moved with their old list of peers, and the third was wiped and removed.
+fn left_by_its_members() -> Cluster<'static> {
     let mut cluster = Cluster::of_three(0);
     for (old, new) in [(0, 3), (1, 4)] {
         cluster.crash(old);
@@ -105,6 +105,22 @@ fn a_wiped_member_rejoins_peers_that_have_left_their_listed_addresses() {
     cluster.wipe(2);
     cluster.ask(3, Request::Remove(3)).unwrap();
     cluster.pass(2).unwrap();
+    cluster
+}
+
+#[test]
+fn a_wiped_member_rejoins_peers_that_have_left_their_listed_addresses() {
+    let mut cluster = left_by_its_members();
     cluster.found(2, &THREE);
     assert_eq!(cluster.ask(2, write(0)).unwrap(), "2");
+}
+
+#[test]
+fn a_founder_with_another_list_stops_although_it_names_an_address_that_a_member_has_left() {
+    for founders in [&[0, 2, 5][..], &[1, 2], &[2, 1, 0], &[0, 1, 2, 5]] {
+        let mut cluster = left_by_its_members();
+        cluster.found(2, founders);
+        cluster.pass(50).unwrap();
+        assert!(cluster.has_stopped_with(2, "--abandon-cluster"), "{founders:?}");
+    }
 }
