@@ -2,9 +2,10 @@
 //!
 //! A founder that was wiped and removed starts as the founder of a new cluster. Its address is
 //! *vacant* until another member has it, and all members keep sending it a greeting without a
-//! receiver id. A node whose list of peers has a current member then discards its unused records,
-//! and joins with a new id. Any other founder stops, as it does before its removal (`founding.rs`).
-//! A node that has joined another cluster stays there.
+//! receiver id. A node then discards its unused records and joins with a new id, if its list of
+//! peers has the sender, or is the founders' list and has a current member. Any other founder
+//! stops, as it does before its removal (`founding.rs`). A node that has joined another cluster
+//! stays there.
 
 use raft_core::EntryId;
 use raft_kv::{Batches, Engines};
@@ -54,13 +55,13 @@ impl Member {
     }
 
     pub(super) fn receive_vacancy(&mut self, header: Header, greeting: &Greeting) -> Result<()> {
-        // A member may have left its listed address to another cluster, whose list then differs.
-        let has_same_list = lists_agree(&self.config.peers, &greeting.founders);
-        let mut addresses =
-            greeting.others.values().chain([&greeting.own]).flat_map(|it| {
-                it.listed_address.iter().filter(|_| has_same_list).chain([&it.address])
-            });
-        let is_listed = addresses.any(|it| self.config.peers.contains(it))
+        let peers = &self.config.peers;
+        let members = greeting.others.values().chain([&greeting.own]);
+        let mut addresses = members.flat_map(|it| it.listed_address.iter().chain([&it.address]));
+        // Only the sender is known to run at its address. Another member may have died or moved,
+        // and left its address to another cluster, whose list then differs.
+        let is_listed = (peers.contains(&greeting.own.address)
+            || lists_agree(peers, &greeting.founders) && addresses.any(|it| peers.contains(it)))
             && greeting.program == self.identity.program
             && !self.identity.abandoned.contains(&header.cluster);
         // Without a term it has neither voted nor stored an entry.

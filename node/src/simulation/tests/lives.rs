@@ -108,7 +108,13 @@ impl Life {
         let order = self.shuffled(&THREE);
         self.retire(order[0]);
         // One listed peer is left.
-        self.replace(order[1]);
+        if self.cluster.identity(order[2]).founders.is_empty() {
+            // A restored cluster has no list, so a greeting from a new machine may stop the node.
+            self.retire(order[1]);
+            self.join(order[1]);
+        } else {
+            self.replace(order[1]);
+        }
         order[1..].iter().for_each(|&it| self.retire(it));
     }
 

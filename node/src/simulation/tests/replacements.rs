@@ -124,3 +124,32 @@ fn a_founder_with_another_list_stops_although_it_names_an_address_that_a_member_
         assert!(cluster.has_stopped_with(2, "--abandon-cluster"), "{founders:?}");
     }
 }
+
+#[test]
+fn a_founder_with_another_list_stops_although_it_names_the_address_of_a_dead_member() {
+    for founders in [&[0, 2, 5][..], &[0, 2]] {
+        let mut cluster = Cluster::of_three(0);
+        for machine in [3, 4] {
+            cluster.start(machine, Start::Join(address(1)));
+            cluster.ask(machine, write(0)).unwrap();
+        }
+        cluster.wipe(2);
+        cluster.ask(1, Request::Remove(3)).unwrap();
+        cluster.wipe(0);
+        cluster.pass(2).unwrap();
+        cluster.found(2, founders);
+        cluster.pass(50).unwrap();
+        assert!(cluster.has_stopped_with(2, "--abandon-cluster"), "{founders:?}");
+    }
+}
+
+#[test]
+fn a_founder_with_another_list_stops_although_an_old_list_has_brought_an_address_back() {
+    let mut cluster = left_by_its_members();
+    [3, 4].into_iter().for_each(|machine| cluster.crash(machine));
+    cluster.pass(2).unwrap();
+    cluster.restart(4);
+    cluster.found(2, &[0, 2, 5]);
+    cluster.pass(50).unwrap();
+    assert!(cluster.has_stopped_with(2, "--abandon-cluster"));
+}
