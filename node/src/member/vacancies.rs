@@ -46,11 +46,13 @@ impl Member {
     }
 
     /// Returns true if the greeting comes from a founder at a vacant address. It takes its position
-    /// for its id, which may belong to another member after a restore.
+    /// for its id. After a restore that id may be another member's, and only its list tells.
     pub(super) fn answer_removed_founder(&mut self, header: Header, greeting: &Greeting) -> bool {
         self.note_removed_founders();
+        let has_usual_line = lists_agree(&greeting.founders, &self.config.peers)
+            && self.is_stranger(header, greeting);
         header.cluster == 0
-            && (self.is_former_member(header.from) || self.is_stranger(header, greeting))
+            && (self.is_former_member(header.from) || has_usual_line)
             && self.greet_if_vacant(&greeting.own.address)
     }
 

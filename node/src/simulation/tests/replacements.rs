@@ -153,3 +153,16 @@ fn a_founder_with_another_list_stops_although_an_old_list_has_brought_an_address
     cluster.pass(50).unwrap();
     assert!(cluster.has_stopped_with(2, "--abandon-cluster"));
 }
+
+#[test]
+fn a_founder_with_another_list_is_refused_if_it_claims_the_id_of_a_member() {
+    for founders in [[0, 2, 5], [1, 2, 5], [2, 0, 5]] {
+        let mut cluster = Cluster::of_three(0);
+        cluster.wipe(2);
+        cluster.ask(0, Request::Remove(3)).unwrap();
+        cluster.pass(2).unwrap();
+        cluster.found(2, &founders);
+        cluster.pass(50).unwrap();
+        assert!(cluster.has_stopped_with(2, "--abandon-cluster"), "{founders:?}");
+    }
+}
