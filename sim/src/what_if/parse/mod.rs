@@ -73,9 +73,7 @@ pub(super) fn parse_with(text: &str, choices: &[Choice]) -> Result<Parsed, Parse
     if text.len() > TEXT_BYTES_MAX {
         return Err(Problem::LongText.at(0));
     }
-    // On one line, `log = [[1, 1], [2, 1]]` is a single log. A line break must not change the answer.
-    let is_one_log = || read(&text.replace(['\r', '\n'], " "), choices).is_ok();
-    let of_variable = || read(&without_variable(text).filter(|_| !is_one_log())?, choices).ok();
+    let of_variable = || read(&without_variable(text)?, choices).ok();
     read(text, choices).or_else(|error| of_variable().ok_or(error))
 }
 
@@ -83,9 +81,15 @@ pub(super) fn parse_with(text: &str, choices: &[Choice]) -> Result<Parsed, Parse
 fn without_variable(text: &str) -> Option<String> {
     let (name, lists) = text.split_once('=')?;
     let is_name = name.trim().chars().all(|sign| sign.is_alphabetic() || sign == '_');
-    // On one line, a comment would hide the lists after it.
     let is_bare = lists.chars().all(|sign| sign.is_ascii_digit() || "[],; \t\r\n".contains(sign));
-    (is_name && is_bare && lists.trim_start().starts_with("[["))
+    // Lists of one length may be the entries of a single log, as in `log = [[1, 5], [2, 9]]`.
+    let numbers = |list: &str| {
+        list.split(|sign: char| !sign.is_ascii_digit()).filter(|it| !it.is_empty()).count()
+    };
+    let mut lengths = lists.split(']').map(numbers).filter(|&length| length > 0);
+    let first = lengths.next()?;
+    let are_logs = lengths.any(|length| length != first);
+    (is_name && is_bare && are_logs && lists.trim_start().starts_with("[["))
         .then(|| name.matches('\n').chain([lists]).collect())
 }
 

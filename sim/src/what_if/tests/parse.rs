@@ -348,6 +348,17 @@ fn a_line_break_does_not_turn_the_entries_of_one_log_into_peers() {
 }
 
 #[test]
+fn the_lists_of_a_variable_are_peers_only_if_they_differ_in_length() {
+    let lists = ["[1]", "[2]", "[1,1]", "[1,5]", "[2,9]", "[1,1,2]", "[1,2,7]"];
+    for (a, b, c) in lists.iter().flat_map(|a| lists.map(|b| lists.map(|c| (a, b, c)))).flatten() {
+        let text = format!("log = [{a},\n{b},\n{c}]");
+        let may_be_one_log = a.len() == b.len() && b.len() == c.len()
+            || parse(&text.replace('\n', "")).is_ok_and(|it| it.lines.len() == 1);
+        assert_eq!(parse(&text).is_ok_and(|it| it.lines.len() > 1), !may_be_one_log, "{text}");
+    }
+}
+
+#[test]
 fn a_list_of_terms_beside_the_logs_is_never_prose() {
     check_refused(&[
         ("S1: 1\nS2: 1\nThe third one has 1 1 2 since 3 days.", 3),
