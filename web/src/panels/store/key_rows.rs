@@ -9,7 +9,7 @@ use super::keys_model::{KeyLine, TableView, text};
 use super::open_key::open_key;
 use crate::i18n::Lang;
 use crate::model::console::EditedValue;
-use crate::model::fitted_text::{fitted_value, one_line};
+use crate::model::fitted_text::{columns_of, fitted_value, one_line};
 use crate::model::ptr_eq::PtrEq;
 use crate::model::replicas::{Holding, KeyRow};
 use crate::platform::window::focus_after_render;
@@ -22,7 +22,7 @@ const VALUE_ROOM: usize = 160;
 const OLD_VALUE_ROOM: usize = 14;
 /// The row of a longer value gives its size.
 const LONG_VALUE_BYTES: usize = 1_024;
-/// In a narrow column, a key keeps this many bytes of its start in sight. The remaining room ends
+/// In a narrow column, a key keeps this many columns of its start in sight. The remaining room ends
 /// `KEY_DIFFERENCE` bytes after the place where the key differs from its neighbours.
 const KEY_START: usize = 12;
 const KEY_DIFFERENCE: usize = 6;
@@ -130,7 +130,8 @@ fn key_label(name: &str, shared_bytes: usize) -> Html {
 }
 
 fn key_parts(name: &str, shared_bytes: usize) -> Option<[&str; 3]> {
-    let first = name.floor_char_boundary(KEY_START);
+    let ends = name.char_indices().map(|(at, sign)| at + sign.len_utf8());
+    let first = ends.take_while(|&end| columns_of(&name[..end]) <= KEY_START).last().unwrap_or(0);
     let second = name.ceil_char_boundary(first.max(shared_bytes + KEY_DIFFERENCE));
     name.chars().all(stands_alone).then(|| [&name[..first], &name[first..second], &name[second..]])
 }
@@ -209,6 +210,14 @@ mod tests {
             for start in ["", "a/", "warehouses/of/the/east/"] {
                 assert_eq!(key_parts(&format!("{start}{words}"), start.len()), None);
             }
+        }
+    }
+
+    #[test]
+    fn the_start_of_a_key_is_as_wide_in_every_script() {
+        for start in ["stores/paris", "склад/казань", "仓库上海东区"] {
+            let name = format!("{start}/shelves/1");
+            assert_eq!(key_parts(&name, name.len() - 1).unwrap()[0], start);
         }
     }
 
