@@ -264,6 +264,18 @@ mod with_go {
     }
 
     #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn one_follower_in_a_deadlock_fails_the_part_on_elections() {
+        let twice = (
+            "replication.go",
+            "\taccepted := ",
+            "if rf.me == (args.LeaderId+1)%len(rf.peers) { rf.mu.Lock() } // again\naccepted := ",
+        );
+        let text = lab(&[twice]).run("check src/raft --part A --run ^quiet$ --count 1", 1);
+        assert_has(&text, &["stall/deadlock", "// again"]);
+    }
+
+    #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn a_cause_that_a_release_has_stored_in_part_a_can_be_fixed_there() {
         let folder = lab(&[]);

@@ -1,5 +1,6 @@
 //! Each check fails on a wrong run, and passes on a right one that looks alike.
 
+use raft_sim::internal::expect_only_elections;
 use raft_sim::recording::Symptom::{self, *};
 use raft_sim::recording::{Content, Recording};
 use raft_sim::{Evidence, Invariant, TextStyle};
@@ -124,6 +125,16 @@ fn all_apply_the_same_in_order() {
     tells_apart(AppliesDiffer, "1 apply index=1 command='?'", "b", "a");
     tells_apart(AppliesOutOfOrder, "0 ? apply index=1", "", "crash; start;");
     tells_apart(AppliesOutOfOrder, "1 apply index=? | 0 apply index=3", "2", "1");
+}
+
+#[test]
+fn in_the_part_on_elections_a_leader_of_an_earlier_term_does_not_count() {
+    for (term, symptom) in [(1, None), (2, Some(NoLeader))] {
+        let script = format!("{HEALTHY}1 state term={term}\n- expect since=0 peers=[0,1]");
+        let mut recording = recorded(&script);
+        expect_only_elections(&mut recording);
+        assert_eq!(recording.findings().first().map(|it| it.symptom), symptom);
+    }
 }
 
 #[test]

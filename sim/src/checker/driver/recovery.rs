@@ -29,9 +29,7 @@ pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<()
     } else if seed % 2 == 1 && (!cluster.takes_commands() || cluster.has_reached(stage::REPAIR)) {
         // Leaders go down first, so that the majority has to elect.
         peers.sort_by_key(|&peer| (cluster.leads(peer), !cluster.peer(peer).is_up));
-        let minority = peers.split_off(peers.len() / 2 + 1);
-        minority.into_iter().try_for_each(|peer| cluster.crash(peer))?;
-        peers.sort_unstable();
+        crash_minority(cluster, &mut peers)?;
     }
     cluster.end_faults()?;
     peers.iter().try_for_each(|&peer| cluster.start(peer))?;
@@ -54,6 +52,26 @@ pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<()
         "故障已经结束。运行中的节点必须选出领导者{chinese_goal}。"
     );
     expect_progress(cluster, &peers)
+}
+
+/// Without commands, a peer in a deadlock stops nothing unless the majority needs its vote. So if a
+/// peer was blocked, expects a leader from a bare majority with it. Returns false if none was.
+pub(super) fn expect_election_with_blocked(cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
+    let mut peers = cluster.sure_members();
+    if cluster.takes_commands() || !peers.iter().any(|&peer| cluster.peer(peer).was_blocked) {
+        return Ok(false);
+    }
+    peers.sort_by_key(|&peer| (!cluster.peer(peer).was_blocked, cluster.leads(peer)));
+    crash_minority(cluster, &mut peers)?;
+    peers.iter().try_for_each(|&peer| cluster.start(peer))?;
+    expect_progress(cluster, &peers).map(|()| true)
+}
+
+/// Crashes the last peers of the list, and leaves the others in it.
+fn crash_minority(cluster: &mut Cluster<'_>, peers: &mut Vec<u64>) -> Result<(), ChildError> {
+    let minority = peers.split_off(peers.len() / 2 + 1);
+    peers.sort_unstable();
+    minority.into_iter().try_for_each(|peer| cluster.crash(peer))
 }
 
 /// Runs until all requests have answers and each key has been read, or until the time limit.

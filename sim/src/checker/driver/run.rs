@@ -9,7 +9,7 @@ use super::directed::Feature;
 use super::error::ChildError;
 use super::plan::{Faults, Plan};
 use super::protocol::{Child, Hello};
-use super::recovery::heal_and_expect;
+use super::recovery::{expect_election_with_blocked, heal_and_expect};
 use super::stored::{PROGRAM, StoredRun};
 use crate::digest::fingerprint;
 use crate::recording::facts::{has_panic, stage_of};
@@ -117,6 +117,14 @@ impl Run {
         if has_recovery {
             result = heal_and_expect(&mut cluster, plan.seed()).and(result);
             found = Found::so_far(&cluster.history, plan, ends_run);
+        }
+        // Only a run that would pass goes on, so the stored answers of a failure still replay.
+        if result.is_ok() && found.symptoms.is_empty() {
+            let has_run = expect_election_with_blocked(&mut cluster);
+            if has_run != Ok(false) {
+                found = Found::so_far(&cluster.history, plan, ends_run);
+            }
+            result = has_run.and(result);
         }
         let error = match result {
             Err(

@@ -29,13 +29,15 @@ pub(super) fn check_deadline(
     );
     let peer = |id: &u64| &cluster[position(*id)];
     // A leader keeps its role in a deadlock, and without commands nothing else would fail. A wait
-    // that began during the faults may still end.
+    // that began during the faults may still end, but a leader of an earlier term does not count.
     let is_deadlocked = |id: &u64| {
         let lines =
             recording.deadlock_lines(recording.number_of(*id), recording.events[line].at_us);
         lines.first().is_some_and(|first| recording.events[*first].at_us > *since_us)
     };
-    let leads = |id| peer(id).leads() && !(recording.origin.elections_only && is_deadlocked(id));
+    let term = ids.iter().filter_map(|id| peer(id).state.term).max();
+    let is_stuck = |id| is_deadlocked(id) || peer(id).state.term < term;
+    let leads = |id| peer(id).leads() && !(recording.origin.elections_only && is_stuck(id));
     if recording.has(Content::Roles) && !ids.iter().any(leads) {
         return findings.add(
             Symptom::NoLeader,

@@ -124,6 +124,7 @@ impl Cluster<'_> {
             Action::Members { voters, .. } if self.changes_members => {
                 self.peer_mut(id).voters.clone_from(voters);
             }
+            Action::Blocked { .. } => self.peer_mut(id).was_blocked = true,
             Action::Snapshot { index, .. } => self.peer_mut(id).snapshot = *index,
             Action::Apply { command, .. } => {
                 self.peer_mut(id).applied.extend(command.clone());

@@ -97,6 +97,8 @@ pub(super) struct Peer {
     pub(super) term: u64,
     pub(super) commit: u64,
     pub(super) role: Option<StateRole>,
+    /// True if it has ever reported a stuck thread.
+    pub(super) was_blocked: bool,
     /// The commands that the peer has applied since its start.
     pub(super) applied: BTreeSet<Arc<str>>,
     /// The index of the snapshot in its log.
