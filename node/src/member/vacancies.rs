@@ -24,10 +24,8 @@ const NO_DISK: u64 = u64::MAX;
 impl Member {
     pub(super) fn note_removed_founders(&mut self) {
         let founders = self.identity.founders.len().max(self.config.peers.len()).max(1) as u64;
-        // After a restore, a member at a listed address can have any id.
-        let removed = self.identity.others.iter().filter(|&(&id, it)| {
-            (id <= founders || self.config.peers.contains(&it.address)) && self.is_former_member(id)
-        });
+        let removed =
+            self.identity.others.range(..=founders).filter(|(id, _)| self.is_former_member(**id));
         let addresses = Vec::from_iter(removed.map(|(_, it)| it.address.clone()));
         self.identity.removed_founders.extend(addresses.into_iter().filter(|it| !it.is_empty()));
     }

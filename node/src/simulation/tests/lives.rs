@@ -20,6 +20,8 @@ struct Life {
     rng: Rng,
     /// The machines of the current members.
     machines: Vec<usize>,
+    /// The machine that has joined a restored cluster last, after a spare one. Its id is no position.
+    late: Option<usize>,
     writes: u64,
 }
 
@@ -59,6 +61,10 @@ impl Life {
 
     fn replace(&mut self, machine: usize) {
         self.retire(machine);
+        if self.late == Some(machine) {
+            self.join(machine);
+            return self.restart_with_usual_lines();
+        }
         self.add(machine, usual_line(machine));
     }
 
@@ -77,6 +83,7 @@ impl Life {
             if recovers { Start::Recover(vec!["old".into()]) } else { Start::Restore(file) },
         );
         order[1..].iter().for_each(|&it| self.join(it));
+        self.late = order.get(THREE.len()).copied();
         if has_spare {
             self.retire(SPARE);
         }
@@ -181,7 +188,7 @@ impl Life {
 
 fn live(seed: u64) {
     let (cluster, rng) = (Cluster::of_three(seed), Rng::new(seed));
-    let mut life = Life { cluster, rng, machines: THREE.into(), writes: 1 };
+    let mut life = Life { cluster, rng, machines: THREE.into(), late: None, writes: 1 };
     for _ in 0..life.rng.below(5) {
         match life.rng.below(6) {
             machine @ 0..3 => life.replace(machine),

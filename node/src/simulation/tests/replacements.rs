@@ -166,3 +166,21 @@ fn a_founder_with_another_list_is_refused_if_it_claims_the_id_of_a_member() {
         assert!(cluster.has_stopped_with(2, "--abandon-cluster"), "{founders:?}");
     }
 }
+
+#[test]
+fn another_cluster_may_have_the_listed_address_of_a_member_that_was_no_founder() {
+    let mut cluster = Cluster::of_three(0);
+    for machine in [4, 3] {
+        cluster.start(machine, Start::Join(address(0)));
+        cluster.ask(machine, write(0)).unwrap();
+    }
+    cluster.crash(0);
+    cluster.machines[0].start = Start::Fixed(1, [0, 1, 2, 3].map(address).into());
+    cluster.restart(0);
+    cluster.wipe(3);
+    cluster.ask(0, Request::Remove(5)).unwrap();
+    cluster.pass(20).unwrap();
+    cluster.found(3, &[3, 5]);
+    cluster.pass(50).unwrap();
+    assert!(cluster.machines[3].member.is_some(), "{:?}", cluster.machines[3].error);
+}
