@@ -24,9 +24,11 @@ const NO_DISK: u64 = u64::MAX;
 impl Member {
     pub(super) fn note_removed_founders(&mut self) {
         let founders = self.identity.founders.len().max(self.config.peers.len()).max(1) as u64;
-        let removed =
-            self.identity.others.range(..=founders).filter(|(id, _)| self.is_former_member(**id));
-        let addresses = Vec::from_iter(removed.map(|(_, it)| it.address.clone()));
+        let known = self.identity.others.range(..=founders).map(|(&id, it)| (id, &it.address));
+        // An empty node at a listed address takes its position for its id.
+        let all = known.chain((1..).zip(&self.config.peers));
+        let removed = all.filter(|&(id, _)| self.is_former_member(id));
+        let addresses = Vec::from_iter(removed.map(|(_, address)| address.clone()));
         self.identity.removed_founders.extend(addresses.into_iter().filter(|it| !it.is_empty()));
     }
 

@@ -184,3 +184,27 @@ fn another_cluster_may_have_the_listed_address_of_a_member_that_was_no_founder()
     cluster.pass(50).unwrap();
     assert!(cluster.machines[3].member.is_some(), "{:?}", cluster.machines[3].error);
 }
+
+#[test]
+fn a_later_member_is_replaced_with_its_usual_line_if_its_position_is_a_removed_id() {
+    let mut cluster = Cluster::of_three(0);
+    cluster.start(3, Start::Join(address(0)));
+    cluster.ask(3, write(0)).unwrap();
+    cluster.wipe(2);
+    cluster.ask(0, Request::Remove(3)).unwrap();
+    let list = [0, 1, 3];
+    for machine in [0, 1] {
+        cluster.crash(machine);
+        cluster.machines[machine].start =
+            Start::Fixed(machine as u64 + 1, list.map(address).into());
+        cluster.restart(machine);
+    }
+    cluster.settle().unwrap();
+    cluster.wipe(3);
+    cluster.ask(0, Request::Remove(4)).unwrap();
+    cluster.pass(2).unwrap();
+    cluster.found(3, &list);
+    cluster.pass(50).unwrap();
+    assert!(cluster.machines[3].member.is_some(), "{:?}", cluster.machines[3].error);
+    assert_eq!(cluster.ask(3, write(0)).unwrap(), "3");
+}
