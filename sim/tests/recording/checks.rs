@@ -128,9 +128,11 @@ fn all_apply_the_same_in_order() {
 }
 
 #[test]
-fn in_the_part_on_elections_a_leader_of_an_earlier_term_does_not_count() {
-    for (term, symptom) in [(1, None), (2, Some(NoLeader))] {
-        let script = format!("{HEALTHY}1 state term={term}\n- expect since=0 peers=[0,1]");
+fn in_the_part_on_elections_a_leader_counts_unless_its_term_is_over() {
+    // A correct leader may hold a second lock for as long as it leads.
+    for (line, symptom) in [("0 blocked how='took_lock'", None), ("1 state term=2", Some(NoLeader))]
+    {
+        let script = format!("{HEALTHY}{line}\n- expect since=0 peers=[0,1]");
         let mut recording = recorded(&script);
         expect_only_elections(&mut recording);
         assert_eq!(recording.findings().first().map(|it| it.symptom), symptom);

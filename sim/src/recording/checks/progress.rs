@@ -28,16 +28,10 @@ pub(super) fn check_deadline(
         Evidence::Healthy { peers: Peers(ids.clone()) },
     );
     let peer = |id: &u64| &cluster[position(*id)];
-    // A leader keeps its role in a deadlock, and without commands nothing else would fail. A wait
-    // that began during the faults may still end, but a leader of an earlier term does not count.
-    let is_deadlocked = |id: &u64| {
-        let lines =
-            recording.deadlock_lines(recording.number_of(*id), recording.events[line].at_us);
-        lines.first().is_some_and(|first| recording.events[*first].at_us > *since_us)
-    };
+    // A leader keeps its role in a deadlock, and without commands only the terms of the others tell.
     let term = ids.iter().filter_map(|id| peer(id).state.term).max();
-    let is_stuck = |id| is_deadlocked(id) || peer(id).state.term < term;
-    let leads = |id| peer(id).leads() && !(recording.origin.elections_only && is_stuck(id));
+    let is_stale = |id| recording.origin.elections_only && peer(id).state.term < term;
+    let leads = |id| peer(id).leads() && !is_stale(id);
     if recording.has(Content::Roles) && !ids.iter().any(leads) {
         return findings.add(
             Symptom::NoLeader,

@@ -41,8 +41,17 @@ fn life_of<'a>(window: &Window<'a>, peer: u64) -> Vec<(usize, &'a Action)> {
     life
 }
 
+/// A peer is in a deadlock if it has neither changed nor answered since its threads got stuck.
 fn deadlock(window: &Window<'_>, peer: u64) -> Option<StallRow> {
-    let lines = window.recording.deadlock_lines(peer, window.until_us);
+    let is_alive = |action: &Action| match action {
+        Action::Send { message, .. } => message.answers.is_some(),
+        _ => matches!(action, Action::State { .. } | Action::Log { .. }),
+    };
+    let life = life_of(window, peer);
+    let silent = life.iter().rev().take_while(|(_, action)| !is_alive(action));
+    let blocked = silent.filter(|(_, action)| matches!(action, Action::Blocked { how, .. } if *how != Blockage::ServiceWaits));
+    let mut lines: Vec<usize> = blocked.map(|(line, _)| *line).collect();
+    lines.reverse();
     let main_line = lines.iter().copied().find(|line| {
         let action = &window.recording.events[*line].action;
         matches!(action, Action::Blocked { how: Blockage::WaitsWithLock, .. })
