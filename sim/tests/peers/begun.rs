@@ -131,6 +131,16 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_peer_that_answers_itself_forever_is_not_sent_to_its_log() {
+        for folder in [at_2aa("nil"), at_2ab()] {
+            folder.replace("raft.go", "if id != r.id {", "if true {");
+            folder.replace("raft.go", "r.handleVoteResponse(m)", "r.handleRequestVote(m)");
+            assert_has(&folder.run("peers raft --scenario quiet", 1), &["its own messages"]);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_ready_without_messages_leads_to_ready() {
         let folder = at_2ac();
         folder.replace("rawnode.go", ", Messages: rn.Raft.msgs", "");

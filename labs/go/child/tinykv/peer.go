@@ -72,15 +72,10 @@ func (p *peer) handleReadies(a *protocol.Answer) error {
 		p.mustAdvance = false
 		// Ready may take the messages and the snapshot away, so the reader looks before it, too.
 		p.observe(p.disk, a)
-		if p.rounds++; p.rounds > maxRounds && !hasRawNode {
-			return errors.New("RaftLog returns the same entries again and again. " +
-				"nextEnts must return only those after applied, and unstableEntries only those after stabled.")
-		} else if p.rounds > maxRounds {
-			return fmt.Errorf("HasReady stays true: Ready returns the same work again after Advance (%s). "+
-				"Advance must clear the messages and the snapshot, and update stabled and applied.",
-				protocol.PlaceOf((*raft.RawNode).Advance))
-		}
 		ready := p.node.Ready()
+		if p.rounds++; p.rounds > maxRounds {
+			return whyEndless(ready)
+		}
 		result, changed := p.disk.after(ready)
 		p.saving = &write{ready, result}
 		p.observe(&result, a)
@@ -99,6 +94,23 @@ func (p *peer) handleReadies(a *protocol.Answer) error {
 	p.reader.Receive(pb.Message{}, 0)
 	p.observe(p.disk, a)
 	return nil
+}
+
+// whyEndless explains a Ready that still has work after maxRounds.
+func whyEndless(ready raft.Ready) error {
+	switch {
+	case hasRawNode:
+		return fmt.Errorf("HasReady stays true: Ready returns the same work again after Advance (%s). "+
+			"Advance must clear the messages and the snapshot, and update stabled and applied.",
+			protocol.PlaceOf((*raft.RawNode).Advance))
+	case len(ready.Messages) > 0:
+		// Our Advance clears the messages, so only a message to itself can have caused these.
+		return errors.New("a peer answers its own messages forever. " +
+			"Skip its own id when it broadcasts, and never reply to a response.")
+	default:
+		return errors.New("RaftLog returns the same entries again and again. " +
+			"nextEnts must return only those after applied, and unstableEntries only those after stabled.")
+	}
 }
 
 // finishReady makes the write durable, then sends, applies and advances.
