@@ -261,7 +261,8 @@ fn say_causes(
         let Reported { file, mut json, excerpt } =
             group.example.report(group, stem, is_in_full, out);
         let mut excerpt = excerpt.unwrap_or_else(|| Excerpt::new(&group.cause, None, None));
-        let then = consequences.first().map(|worst| format!("Worst consequence: {worst}"));
+        let then =
+            consequences.first().map(|worst| format!("Worst consequence in any run: {worst}"));
         excerpt.background.extend(then.clone());
         if is_in_full {
             then.iter().for_each(|then| out.say(&printable(then)));

@@ -87,6 +87,8 @@ mod with_go {
         assert_has(text.split_once("two-votes").unwrap().0, &parts);
         assert_has(assert_last_screen_fits(&text), &[&parts[..], &["two-votes"]].concat());
         assert_has(&text, &["votes twice", "Where to look", "recordings/two-votes."]);
+        // The consequence need not be in that recording.
+        assert_has(&text, &["Worst consequence in any run"]);
     }
 
     #[test]
