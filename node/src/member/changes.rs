@@ -13,7 +13,8 @@ pub(super) struct PendingChange {
     change: Change,
     /// The term of the last attempt.
     asked_in: Option<u64>,
-    retry_at: u64,
+    /// None before the first attempt.
+    retry_at: Option<u64>,
 }
 
 impl Member {
@@ -48,7 +49,7 @@ impl Member {
                 deadline,
                 change,
                 asked_in: None,
-                retry_at: 0,
+                retry_at: None,
             }),
         }
     }
@@ -65,10 +66,10 @@ impl Member {
         if is_done {
             return self.finish_change(Ok(String::new()));
         }
-        if self.ticks < pending.retry_at || self.leader().is_none() {
+        if pending.retry_at.is_some_and(|at| self.ticks < at) || self.leader().is_none() {
             return;
         }
-        self.changes[0].retry_at = self.ticks + 2;
+        self.changes[0].retry_at = Some(self.ticks + 2);
         if let Change::Add { id, contact } = &change {
             let invite = Control::Invite { address: self.identity.own.address.clone() };
             self.send_to(contact.address.clone(), *id, 0, Body::Control(invite));
@@ -122,7 +123,7 @@ impl Member {
                     Error::Unknown(format!("node {id} is a learner and has not caught up yet"))
                 }
                 _ if pending.asked_in.is_some() => Error::Unknown(error.to_string()),
-                Change::Add { id, contact } if contact.disk == 0 && pending.retry_at > 0 => {
+                Change::Add { id, contact } if contact.disk == 0 && pending.retry_at.is_some() => {
                     Error::Refused(format!(
                         "no node with id {id} is waiting to join at {}",
                         contact.address

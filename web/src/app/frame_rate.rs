@@ -65,7 +65,7 @@ pub(super) struct FrameRate {
     calm: usize,
     /// Frames since the last message or any activity.
     still: usize,
-    drawn_ms: f64,
+    drawn_ms: Option<f64>,
 }
 
 impl FrameRate {
@@ -77,9 +77,10 @@ impl FrameRate {
     pub(super) fn next(&mut self, activity: Activity, frame_ms: f64) -> bool {
         self.calm = if activity == Activity::Full { 0 } else { self.calm.saturating_add(1) };
         self.still = if activity == Activity::None { self.still + 1 } else { 0 };
-        let draws = self.calm <= ROUND.len() || frame_ms - self.drawn_ms >= activity.interval_ms();
+        let is_due = self.drawn_ms.is_none_or(|ms| frame_ms - ms >= activity.interval_ms());
+        let draws = self.calm <= ROUND.len() || is_due;
         if draws {
-            self.drawn_ms = frame_ms;
+            self.drawn_ms = Some(frame_ms);
         }
         draws
     }

@@ -44,7 +44,7 @@ pub(super) struct RenderSchedule {
     frame: usize,
     seen: [u64; 4],
     /// The time at which each part was last drawn.
-    drawn_ms: [f64; 4],
+    drawn_ms: [Option<f64>; 4],
 }
 
 impl RenderSchedule {
@@ -59,10 +59,10 @@ impl RenderSchedule {
         self.frame = (self.frame + 1) % ROUND.len();
         let part = ROUND[self.frame];
         let drawn_ms = &mut self.drawn_ms[part as usize];
-        if is_busy && now_ms - *drawn_ms < part.rest_ms() {
+        if is_busy && drawn_ms.is_some_and(|drawn_ms| now_ms - drawn_ms < part.rest_ms()) {
             return false;
         }
-        *drawn_ms = now_ms;
+        *drawn_ms = Some(now_ms);
         std::mem::replace(&mut self.seen[part as usize], revision) != revision
     }
 

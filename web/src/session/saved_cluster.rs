@@ -79,7 +79,7 @@ struct ObservedCluster {
     /// No tab runs the cluster any more.
     free: Cell<bool>,
     reading: Cell<bool>,
-    read_ms: Cell<f64>,
+    read_ms: Cell<Option<f64>>,
 }
 
 impl SavedCluster {
@@ -458,7 +458,7 @@ impl Session {
             stale: Cell::new(true),
             free: Cell::new(false),
             reading: Cell::new(false),
-            read_ms: Cell::new(0.0),
+            read_ms: Cell::new(None),
         };
         *self.saved_cluster.observed.borrow_mut() = Some(Rc::new(observed));
         self.clear_notices();
@@ -493,7 +493,7 @@ impl Session {
     /// Reads an observed cluster again if its owner has saved changes.
     pub(super) fn reload_observed(self: &Rc<Self>) {
         let Some(observed) = self.saved_cluster.observed.borrow().clone() else { return };
-        let due = now_ms() - observed.read_ms.get() >= WATCH_MS;
+        let due = observed.read_ms.get().is_none_or(|read_ms| now_ms() - read_ms >= WATCH_MS);
         if !due || observed.reading.get() || !observed.stale.replace(false) {
             return;
         }
@@ -502,7 +502,7 @@ impl Session {
         spawn_local(async move {
             let read = observed.viewer.load().await;
             observed.reading.set(false);
-            observed.read_ms.set(now_ms());
+            observed.read_ms.set(Some(now_ms()));
             let current = session.saved_cluster.observed.borrow().clone();
             if current.is_some_and(|current| Rc::ptr_eq(&current, &observed)) {
                 session.show_observed(read.map(|read| {

@@ -138,7 +138,8 @@ pub(crate) struct UrlSync {
     run_id: u64,
     /// True if that run is in memory only.
     is_detached: bool,
-    changed_ms: f64,
+    /// None if this page has not changed the URL since the last reset.
+    changed_ms: Option<f64>,
 }
 
 impl UrlSync {
@@ -192,14 +193,14 @@ impl UrlSync {
         (self.run_id, self.is_detached) = (session.run_id(), session.is_detached());
         if text != self.text {
             show(&text);
-            self.changed_ms = now_ms;
+            self.changed_ms = Some(now_ms);
             self.text = text;
         }
     }
 
     /// Returns true if the URL has changed too recently to change again.
     pub(crate) fn may_lag(&self, now_ms: f64) -> bool {
-        now_ms - self.changed_ms < INTERVAL_MS
+        self.changed_ms.is_some_and(|changed_ms| now_ms - changed_ms < INTERVAL_MS)
     }
 
     /// Keeps a link that could not be opened in the URL until something changes. The user may want
@@ -262,6 +263,13 @@ mod tests {
             };
             assert_eq!(ViewSettings::from_map(&view_settings.to_map()), view_settings);
         }
+    }
+
+    #[test]
+    fn a_url_that_never_changed_does_not_lag_while_the_page_is_young() {
+        assert!(!UrlSync::default().may_lag(1.0));
+        let changed = UrlSync { changed_ms: Some(0.0), ..UrlSync::default() };
+        assert_eq!([1.0, INTERVAL_MS].map(|now_ms| changed.may_lag(now_ms)), [true, false]);
     }
 
     #[test]
