@@ -6,11 +6,13 @@ import { join } from "node:path";
 
 import { launch } from "./lib/browser.mjs";
 import { leader, open, state, until } from "./lib/cluster.mjs";
+import { inDraftMenu, write as writeCode } from "./lib/code-editor.mjs";
 import { dump } from "./lib/indexed-db.mjs";
-import { more } from "./lib/page.mjs";
+import { QUIET, more, selectPeer, tool, toolbar } from "./lib/page.mjs";
+import { drop, shown } from "./lib/recordings.mjs";
 import { manage } from "./lib/saved.mjs";
 import { serve } from "./lib/server.mjs";
-import { answers } from "./lib/signatures.mjs";
+import { answered, termsOf } from "./lib/what-if.mjs";
 
 const [folder] = process.argv.slice(2);
 if (!folder) {
@@ -25,7 +27,9 @@ const t = { after: (end) => ends.push(end) };
 
 const write = (name, content) => writeFile(join(folder, name), content);
 const json = (value) => `${JSON.stringify(value)}\n`;
-const press = (page, name, options) => page.getByRole("button", { name, ...options }).click();
+const earlier = (name) => readFile(new URL(`../samples/${name}`, import.meta.url), "utf8");
+const fragment = (link) => link.slice(link.indexOf("#") + 1);
+const press = (page, name, options) => page.getByRole("button", { name, exact: true, ...options }).click();
 
 /** What the browser saves when a button is pressed. */
 async function saved(page, where, name) {
@@ -35,7 +39,7 @@ async function saved(page, where, name) {
 
 /** Sessions, a log that is cut so that who joins needs a snapshot, and a machine to join on. */
 const SCENARIO = {
-  version: 1,
+  version: 2,
   seed: 42,
   peers: 3,
   spares: 1,
@@ -47,7 +51,7 @@ const url = await serve(t);
 
 /** The first cluster, as any visitor has it. */
 async function firstCluster() {
-  const page = await open(browser, url, "?speed=16");
+  const page = await open(browser, url, `?speed=16&${QUIET}`);
   await page.getByText("saved", { exact: true }).waitFor();
   await leader(page);
   for (const [key, value] of [["colour", "teal"], ["größe", "值 ✓"], ["empty", ""]]) {
@@ -118,26 +122,21 @@ async function links() {
     window.raft.step(200);
   });
   await write("moment.link", await page.evaluate(() => window.raft.link()));
-  await page.getByRole("tab", { name: "Events" }).click();
+  await tool(page, "Events");
   await page.keyboard.press("3");
   await write("view.link", await sharedLink(page));
   await write("run.json", await saved(page, page, /^File/));
   await page.close();
-
-  const story = await open(browser, url, "?memory=1&scene=lost-vote");
-  await press(story, "Next step");
-  await story.getByText("Step 2 of 4").waitFor();
-  await story.evaluate(() => window.raft.pause());
-  await write("story.link", await sharedLink(story));
-  await story.keyboard.press("Escape");
-  for (const name of ["Next step", "Next step", "Finish"]) await press(story, name);
-  await story.close();
 }
 
 async function sharedLink(page) {
-  await more(page, "Share");
-  const link = await page.getByRole("textbox", { name: "Link" }).inputValue();
-  return link.slice(link.indexOf("#") + 1);
+  await toolbar(page, "Share");
+  return fragment(await page.getByRole("textbox", { name: "Link" }).inputValue());
+}
+
+async function copiedLink(page) {
+  await page.getByText(/copied/i).first().waitFor();
+  return fragment(await page.evaluate(() => navigator.clipboard.readText()));
 }
 
 /** A short run as a trace: the heartbeats are few. */
@@ -149,45 +148,96 @@ async function trace() {
     while (!window.raft.state().peers.some((peer) => peer.role === "leader")) window.raft.step();
     window.raft.put("k", "v");
     window.raft.step(50);
-  }, { version: 1, seed: 7, peers: 3, settings });
-  await more(page, "Share");
+  }, { version: 2, seed: 7, peers: 3, settings });
+  await toolbar(page, "Share");
+  await page.getByText("report, Rust test, trace").click();
   await write("page.trace.jsonl", await saved(page, page, /^Trace/));
   await page.close();
 }
 
 /** A lesson that was written in the page's editor. */
 async function lesson() {
-  await browser.context.grantPermissions(["clipboard-read", "clipboard-write"]);
-  const page = await open(browser, url, "?seed=42&speed=16");
+  const page = await open(browser, url, `?seed=42&speed=16&${QUIET}`);
   await leader(page);
-  await press(page, "Pause");
-  await page.getByRole("tab", { name: "Scene" }).click();
-  await press(page, "Write a scene…");
+  await page.evaluate(() => window.raft.pause());
+  await tool(page, "Lessons");
+  await press(page, "Write one of your own");
   await page.getByLabel("Title").fill("Wer führt? 谁是领导者");
   await page.getByLabel("Text of step 1").fill("<b>Peer 3</b> is about to stop.\nWhat then?");
-  await page.evaluate(() => document.activeElement.blur());
-  await page.keyboard.press("3");
-  await press(page, "Take the selection");
   await press(page, "Add a question");
   await page.getByLabel("Question").fill("What happens next?");
-  await page.getByRole("textbox", { name: "Answer 1" }).fill("An election");
-  await page.getByRole("textbox", { name: "Answer 2" }).fill("Nothing");
+  await page.getByRole("textbox", { name: "Answer 1", exact: true }).fill("An election");
+  await page.getByRole("textbox", { name: "Answer 2", exact: true }).fill("Nothing");
   await page.getByLabel("Answer 2 is right").check();
   await press(page, "Add step");
   await page.getByLabel("Text of step 2").fill("Crash it.");
-  await page.getByLabel("Check").nth(1).selectOption({ label: "a peer is down" });
-  await page.getByLabel("Peer", { exact: true }).fill("3");
-  await press(page, "Copy link to the scene");
-  await page.getByText("Copied").waitFor();
-  const link = await page.evaluate(() => navigator.clipboard.readText());
-  await write("lesson.link", link.slice(link.indexOf("#") + 1));
+  await press(page, "Add a task");
+  await page.getByLabel("Done when").selectOption({ label: "a peer is down" });
+  await page.getByLabel("Peer", { exact: true }).selectOption("3");
+  await press(page, "Copy link to the lesson");
+  await write("lesson.link", await copiedLink(page));
   await page.close();
 }
 
+async function code() {
+  const page = await open(browser, url, "?memory=1&paused=1#write=2");
+  await writeCode(page, "// 我的 Raft, not begun\nclass Peer {}\n");
+  await inDraftMenu(page, "Copy a link to my code");
+  await write("code.fragment", await copiedLink(page));
+  await page.close();
+}
+
+async function puzzle() {
+  const page = await open(browser, url, "?memory=1&puzzle=small-circle");
+  for (const peer of [3, 4, 5]) {
+    await selectPeer(page, peer);
+    await press(page, `Crash peer ${peer}`);
+  }
+  await press(page, "Write to peer 1");
+  await press(page, "A heartbeat makes a follower commit all that it has.");
+  await page.getByLabel("Name or student number").fill("学号 17");
+  await page.getByLabel("Name or student number").blur();
+  await press(page, "Copy my result");
+  await write("result.link", await copiedLink(page));
+  await page.close();
+}
+
+/** Recordings that the browser keeps: one of `raft-sim peers`, and a log with guessed and with typed patterns. */
+async function recordings() {
+  const page = await open(browser, url, "?memory=1&paused=1");
+  await drop(page, { "voter-restarts-0.jsonl": await earlier("0.2.0/voter-restarts-0.jsonl") });
+  await shown(page, "voter-restarts-0");
+  await drop(page, { "plain.log": await earlier("0.2.0/plain.log") });
+  await page.getByRole("textbox", { name: "Patterns" }).fill(await earlier("0.2.0/raft.patterns"));
+  await page.getByText("9 of 10 lines understood").waitFor();
+  await press(page, "Play the log");
+  await shown(page, "plain.log");
+  await tool(page, "Your lab");
+  await page.getByRole("button", { name: "Your recordings (3)" }).waitFor();
+  await page.close();
+}
+
+/** Links to What if, each with the logs that the page shows. */
+async function typedLogs() {
+  const all = [];
+  for (const text of ["S1: 1 2 4\nS2: 1 2 down\nS3: -", "甲: [1][2][3] + 100%\n乙: [1][2]\n丙: [1]", "logs = [[1, 1, 2],\n  [1, 1],\n  [1]]"]) {
+    const page = await open(browser, url, `?memory=1#logs=${encodeURIComponent(text)}`);
+    await answered(page);
+    if ((await page.locator("[aria-invalid]").count()) === 0) all.push({ fragment: new URL(page.url()).hash, logs: await termsOf(page) });
+    await page.close();
+  }
+  await write("what-if.json", json(all));
+}
+
 try {
+  await browser.context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await links();
   await trace();
   await lesson();
+  await code();
+  await puzzle();
+  await recordings();
+  await typedLogs();
   await firstCluster();
   await secondCluster();
   const clusters = { "Cluster 1": await reopened("Cluster 1"), "Übung 2": await reopened("Übung 2") };
@@ -196,7 +246,6 @@ try {
   await page.getByRole("radio", { name: "Dark" }).click();
   await page.getByRole("radio", { name: "中文" }).click();
   await write("databases.json", json(await page.evaluate(dump)));
-  await write("window.raft.json", json(await answers(browser, url, open)));
   const shown = Object.entries(clusters).map(([name, { shown }]) => [name, shown]);
   await write("clusters.json", json(Object.fromEntries(shown)));
   await write("cluster.raft", clusters["Übung 2"].file);
