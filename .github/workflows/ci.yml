@@ -24,9 +24,6 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
-        with:
-          # All of it: what is public is compared with an earlier commit.
-          fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
           node-version: 22
@@ -38,11 +35,6 @@ jobs:
             ~/.cargo/registry
           key: tools-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'Cargo.lock', 'xtask/src/tools.rs') }}
           restore-keys: tools-${{ runner.os }}-
-      # The public items of the releases, as rustdoc describes them.
-      - uses: actions/cache@v6
-        with:
-          path: ~/.cache/raft-playground/api
-          key: api-${{ github.workflow }}-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'xtask/src/api.rs') }}
       # Compiled dependencies; `.ci/run` finds them by the version of Rust.
       - uses: actions/cache@v6
         with:

@@ -15,13 +15,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [form, tests, page, flows, install, readme, api, core, core-mutants, store, captions, solutions, stages, node, labs, mutants, sweep]
+        part: [form, tests, page, flows, install, readme, core, core-mutants, store, captions, solutions, stages, node, labs, mutants, sweep]
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
         with:
-          # All of it: what is public is compared with an earlier commit.
+          # All of it: the core and the node are compared with the latest release.
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
@@ -41,12 +41,6 @@ jobs:
             ~/.cargo/registry
           key: tools-${{ runner.os }}-${{ matrix.part }}-${{ hashFiles('rust-toolchain.toml', 'Cargo.lock', 'xtask/src/tools.rs') }}
           restore-keys: tools-${{ runner.os }}-
-      # The public items of the releases, as rustdoc describes them.
-      - if: matrix.part == 'api'
-        uses: actions/cache@v6
-        with:
-          path: ~/.cache/raft-playground/api
-          key: api-${{ github.workflow }}-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'xtask/src/api.rs') }}
       # The dependencies that CI has compiled; `.ci/run` finds them by the version of Rust.
       - uses: actions/cache/restore@v6
         with:

@@ -3,8 +3,11 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
+use raft_sim::internal::RaftstoreRule::SentBeforeSaved;
+use raft_sim::internal::verdict::Cause;
+use raft_sim::internal::{failed_assertion, raftstore_findings};
 use raft_sim::linearizability::{Verdict, check, read_history, write_history};
 use raft_sim::recording::Recording;
 use raft_sim::sharing::trace::{TraceError, verify};
@@ -188,6 +191,32 @@ fn a_failed_stage_of_0_4_0_is_read_whole_and_replays() {
 }
 
 #[test]
+fn the_recordings_of_check_are_read_whole_and_show_their_causes() {
+    let read = |name: &str| {
+        let text = sample_0_2_0(&format!("../0.7.0/{name}.jsonl"));
+        let recording = Recording::read(&text).unwrap();
+        assert_eq!(recording.problems(), [], "{name}");
+        let events = |text: &str| -> Value {
+            text.lines().map(parsed).filter(|line| line["recording"].is_null()).collect()
+        };
+        assert_holds(&events(&recording.to_string()), &events(&text), name);
+        recording
+    };
+    for key in ["vote-lost", "wrong-last-log-term/sendRequestVote"] {
+        let name = key.replace('/', ".");
+        assert_eq!(Cause::named_in(&read(&name)).unwrap().key(), key);
+        let (answers, out) = (format!("../0.7.0/{name}.answers"), tempfile::tempdir().unwrap());
+        output(&["peers", "--replay", &answers, "--out", out.path().to_str().unwrap()], 1);
+    }
+    let assertion = failed_assertion(&read("test.TestUnitCommit2AB")).unwrap();
+    assert_eq!((assertion.peer, assertion.facts.len()), (1, 6));
+    let raftstore = read("raftstore");
+    let finding = &raftstore_findings(&raftstore)[0];
+    let phase = finding.phase.map(|(ready, position)| (ready.number, position));
+    assert_eq!((finding.rule, finding.peer, phase), (SentBeforeSaved, Some(3), Some((1, 0))));
+}
+
+#[test]
 fn typed_logs_get_the_answers_that_they_got() {
     for (path, text) in samples(".logs.json") {
         let now =
@@ -303,28 +332,9 @@ fn the_solutions_of_a_lesson_solve_its_tasks() {
     assert_eq!([solve(&written), solve(&from_file("late-vote.lesson.json"))], [1, 3]);
 }
 
-/// Returns true if the program accepts the arguments. It checks all of them before it prints the
-/// help.
-fn parses(line: &str) -> bool {
-    let mut program = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
-    program.args(line.split_whitespace().skip(1)).arg("--help");
-    program.stdout(Stdio::null()).stderr(Stdio::null()).status().unwrap().success()
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn every_command_and_option_is_still_there() {
-    for (path, text) in samples("commands.txt") {
-        let ours = text.lines().filter(|line| line.starts_with("raft-sim "));
-        let refused: Vec<_> = ours.filter(|line| !parses(line)).collect();
-        assert!(refused.is_empty(), "{path:?}: {refused:#?}");
-    }
-    assert!(!parses("raft-sim run scenario.json --magic") && !parses("raft-sim walk"));
-}
-
 #[test]
 fn the_present_version_is_not_a_released_one() {
-    for (path, _) in samples("commands.txt") {
+    for (path, _) in samples(".json") {
         assert_ne!(PROGRAM_VERSION, version(&path));
     }
 }

@@ -15,6 +15,13 @@ async function paused(t, query = "?seed=1&paused=1") {
   return { browser, page: await open(browser, await serve(t), query) };
 }
 
+test("each call that the manual shows is there", async (t) => {
+  const manual = await readFile(new URL("../../docs/api.md", import.meta.url), "utf8");
+  const shown = new Set(Array.from(manual.matchAll(/\braft\.(\w+)\(/g), ([, name]) => name));
+  const { page } = await paused(t);
+  assert.deepEqual(new Set(await page.evaluate(() => Object.keys(window.raft))), shown);
+});
+
 test("a seed of 64 bits keeps its digits on every way", async (t) => {
   const { browser, page } = await paused(t, `?seed=${SEED}&paused=1`);
   const digest = await page.evaluate(() => window.raft.digest());

@@ -1,4 +1,4 @@
-// What released versions of the page stored, handed out and promised to scripts: tests/samples has it.
+// What released versions of the page stored and handed out: tests/samples has it.
 
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
@@ -6,15 +6,15 @@ import { test } from "node:test";
 
 import { launch } from "./lib/browser.mjs";
 import { PATIENCE_MS, assertSound, leader, open, state, until } from "./lib/cluster.mjs";
+import { codeBox } from "./lib/code-editor.mjs";
 import { restore } from "./lib/indexed-db.mjs";
-import { more, panel, toolbar } from "./lib/page.mjs";
+import { more, panel, tool, toolbar } from "./lib/page.mjs";
+import { drop, shown } from "./lib/recordings.mjs";
 import { serve } from "./lib/server.mjs";
-import { answers, lost } from "./lib/signatures.mjs";
 import { answered, termsOf } from "./lib/what-if.mjs";
 
 const SAMPLES = new URL("../samples/", import.meta.url);
-// The next version gets the samples of its page when it is released.
-const VERSIONS = readdirSync(SAMPLES, { withFileTypes: true }).filter(({ name }) => existsSync(new URL(`${name}/commands.txt`, SAMPLES)));
+const VERSIONS = readdirSync(SAMPLES, { withFileTypes: true }).filter((entry) => entry.isDirectory());
 
 const press = (page, name, options) => page.getByRole("button", { name, ...options }).click();
 const notice = (page, text) => page.getByRole("alert").getByText(text);
@@ -31,15 +31,6 @@ for (const { name: version } of VERSIONS) {
   const json = (name) => JSON.parse(read(name));
   const link = (name) => read(name).toString();
 
-  test(`scripts written for window.raft of ${version} find every function, argument and answer`, async (t) => {
-    const browser = await launch(t);
-    const kept = json("window.raft.json");
-    const now = await answers(browser, await serve(t), open, kept.map(({ call }) => call));
-    const changed = kept.map(({ call, answer }, at) => lost(answer, now[at].answer, call[0]));
-    assert.deepEqual(changed.filter(Boolean), []);
-    assert.deepEqual(browser.errors, []);
-  });
-
   if (existsSync(new URL(`${version}/what-if.json`, SAMPLES))) {
     test(`links to What if of ${version} show their logs in an embed, after one question at most`, async (t) => {
       const [browser, url] = [await launch(t), await serve(t)];
@@ -55,8 +46,8 @@ for (const { name: version } of VERSIONS) {
     });
   }
 
-  // A version has samples only of the formats that are new in it.
-  if (version !== "0.1.0" && !existsSync(new URL(`${version}/clusters.json`, SAMPLES))) continue;
+  // Some versions have samples only of the formats that are new in them.
+  if (!existsSync(new URL(`${version}/clusters.json`, SAMPLES))) continue;
 
   /** A browser that has what the page of that version stored. */
   const returning = async (t) => {
@@ -79,9 +70,6 @@ for (const { name: version } of VERSIONS) {
     await page.locator("summary").and(page.getByLabel("更多")).click();
     await page.getByRole("radio", { name: "English" }).click();
     await page.keyboard.press("Escape");
-    // Who knows the old page is told once where its buttons went.
-    await page.getByRole("status").getByText("new order").waitFor();
-    await press(page, "Dismiss");
     for (const [name, then] of Object.entries(json("clusters.json"))) {
       await more(page, "Clusters");
       const dialog = page.getByRole("dialog", { name: "Clusters" });
@@ -112,6 +100,33 @@ for (const { name: version } of VERSIONS) {
     await assertSound(page, browser);
   });
 
+  if (version !== "0.1.0") {
+    test(`the drafts, moves, recordings and patterns that ${version} kept are still there`, async (t) => {
+      const { browser, url } = await returning(t);
+      const page = await open(browser, url, "?memory=1&paused=1");
+      await page.locator("summary").and(page.getByLabel("更多")).click();
+      await page.getByRole("radio", { name: "English" }).click();
+      await page.keyboard.press("Escape");
+      await press(await tool(page, "Your lab"), "Your recordings (3)");
+      await press(page, /^voter-restarts-0/);
+      await shown(page, "voter-restarts-0");
+      await drop(page, { "again.log": readFileSync(new URL("0.2.0/plain.log", SAMPLES), "utf8") });
+      const patterns = json("databases.json").localStorage["raft-playground-patterns"];
+      assert.equal(await page.getByRole("textbox", { name: "Patterns" }).inputValue(), patterns);
+
+      const author = await open(browser, url, "?memory=1&paused=1");
+      await press(await tool(author, "Lessons"), "Go on writing");
+      assert.equal(await author.getByLabel("Text of step 2").inputValue(), "Crash it.");
+      for (const fragment of ["write=2", link("code.fragment")]) {
+        await codeBox(await open(browser, url, `?memory=1#${fragment}`)).getByText("// 我的 Raft, not begun").waitFor();
+      }
+      for (const address of ["?memory=1&puzzle=small-circle", `?memory=1#${link("result.link")}`]) {
+        await (await open(browser, url, address)).getByText("Solved, in 4 moves.").waitFor();
+      }
+      assert.deepEqual(browser.errors, []);
+    });
+  }
+
   test(`a cluster that ${version} exported is imported whole`, async (t) => {
     const browser = await launch(t);
     const page = await open(browser, await serve(t), "?paused=1");
@@ -128,13 +143,15 @@ for (const { name: version } of VERSIONS) {
     await assertSound(page, browser);
   });
 
-  test(`a link of ${version} opens where it stood, and the page says that another version made it`, async (t) => {
+  test(`a link of ${version} opens where it stood`, async (t) => {
     const browser = await launch(t);
     const url = await serve(t);
     const page = await open(browser, url, `#${link("view.link")}`);
-    await notice(page, new RegExp(`shared by version ${version.replaceAll(".", "\\.")}\\. Version .* run`)).waitFor();
+    // A later link has a digest, which shows that the run is still the same.
+    if (version === "0.1.0") await notice(page, /shared by version 0\.1\.0\. Version .* run/).waitFor();
     await panel(page).getByRole("list", { name: "Events, latest first" }).waitFor();
     await page.getByRole("button", { name: /^Peer 3/, pressed: true }).waitFor();
+    assert.equal(await notice(page, /shared by/).count(), Number(version === "0.1.0"));
     const { seed, peers } = await state(page);
     assert.deepEqual([seed, peers[1].up], ["42", false]);
     // What this page shares is its own.
@@ -169,8 +186,10 @@ for (const { name: version } of VERSIONS) {
     await lesson.getByText("Crash it.").waitFor();
     await lesson.evaluate(() => window.raft.crash(3));
     await lesson.getByText("Done", { exact: true }).waitFor();
-    const story = await open(browser, url, `#${link("story.link")}`);
-    await story.getByRole("img", { name: /^Step \d of \d$/ }).waitFor();
+    if (existsSync(new URL(`${version}/story.link`, SAMPLES))) {
+      const story = await open(browser, url, `#${link("story.link")}`);
+      await story.getByRole("img", { name: /^Step \d of \d$/ }).waitFor();
+    }
     // It tells of a mistake that breaks a rule.
     assert.deepEqual(browser.errors, []);
   });

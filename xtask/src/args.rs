@@ -36,8 +36,9 @@ Usage: cargo xtask <command> [options]
             --page        benchmark the playground in dist/: frames, clicks and seeking
             --node        benchmark the key-value server against the etcd on PATH
             --state-mb N  with --node: compare N MB of state against 1 MB
-  releases  compare this core with released versions on the same workloads
+  releases  compare this core with the latest release on the same workloads
             --today C     test the core at commit C instead of the working tree
+            --against C   compare with the core at commit C instead
             --workload W  run only this workload
             --seeds N     number of seeds per workload (default: 100)
             --start S     first seed (default: 0)
@@ -49,7 +50,6 @@ Usage: cargo xtask <command> [options]
             --start S     first seed (default: 0)
             --jobs J      number of threads (default: all cores)
             --trace       print every event instead
-  api     regenerate the public API listings (xtask/api/listings)
   dist    build the playground for release into dist/ and print its size
   package bundle raft-sim and the playground as an archive and a wheel in target/packages
             --page DIR    use this playground build instead of building dist/
@@ -77,18 +77,14 @@ pub(crate) enum Command {
     Bench(Vec<String>),
     /// Run clusters of our nodes and raft-rs nodes, with these arguments.
     Interop(Vec<String>),
-    /// Compare the core with its releases, with these arguments.
+    /// Compare the core with its latest release, with these arguments.
     Releases(Vec<String>),
     /// Test the mutants of the core, with these arguments.
     Mutants(Vec<String>),
-    /// Write the listings of public items.
-    Api,
     /// Build the release page.
     Dist,
     /// Build the files of a release.
     Package(PackageOptions),
-    /// The `profile` command of version 0.1.0. It now only prints that it is no longer needed.
-    Profile,
     /// Take the screenshots for `docs/playground.md`.
     Screenshots(Vec<String>),
 }
@@ -165,10 +161,8 @@ pub(crate) fn parse(args: impl IntoIterator<Item = OsString>) -> Result<Command>
         "interop" => Ok(Command::Interop(remaining(&mut args)?)),
         "releases" => Ok(Command::Releases(remaining(&mut args)?)),
         "mutants" => Ok(Command::Mutants(remaining(&mut args)?)),
-        "api" => without_options(&mut args, Command::Api),
         "dist" => without_options(&mut args, Command::Dist),
         "package" => Ok(Command::Package(package_options(&mut args)?)),
-        "profile" => without_options(&mut args, Command::Profile),
         "screenshots" => Ok(Command::Screenshots(remaining(&mut args)?)),
         "help" => Ok(Command::Help),
         other => bail!("unknown command `{other}`; see `cargo xtask help`"),
@@ -339,25 +333,6 @@ mod tests {
             "scenes tests/golden --lax",
         ] {
             assert!(parse_words(line).is_err(), "{line}");
-        }
-    }
-
-    #[test]
-    fn the_commands_of_each_release_still_exist() {
-        let kept = concat!(
-            include_str!("../../tests/samples/0.1.0/commands.txt"),
-            include_str!("../../tests/samples/0.2.0/commands.txt"),
-            include_str!("../../tests/samples/0.3.0/commands.txt"),
-            include_str!("../../tests/samples/0.4.0/commands.txt"),
-            include_str!("../../tests/samples/0.5.0/commands.txt"),
-            include_str!("../../tests/samples/0.6.0/commands.txt"),
-        );
-        let ours: Vec<_> =
-            kept.lines().filter_map(|line| line.strip_prefix("cargo xtask ")).collect();
-        assert!(ours.len() >= 10, "{ours:?}");
-        for line in ours {
-            let command = parse_words(line).unwrap_or_else(|error| panic!("{line}: {error}"));
-            assert_eq!(command == Command::Help, line == "help", "{line}");
         }
     }
 

@@ -13,7 +13,6 @@ use anyhow::Result;
 use crate::args::Command;
 use crate::project::Project;
 
-mod api;
 mod args;
 mod bench;
 mod browser;
@@ -65,13 +64,8 @@ fn run() -> Result<()> {
         Command::Interop(args) => interop::interop(&project, &args),
         Command::Releases(args) => releases::releases(&project, &args),
         Command::Mutants(args) => mutants::mutants(&project, &args),
-        Command::Api => api::write_listings(&project),
         Command::Dist => dist::dist(&project),
         Command::Package(options) => package::package(&project, &options).map(drop),
-        Command::Profile => {
-            println!("`profile` is no longer needed: the playground's wasm module is not split");
-            Ok(())
-        }
         Command::Screenshots(names) => screenshots::screenshots(&project, &names),
     }
 }

@@ -1,37 +1,50 @@
-//! `cargo xtask releases`: compares the core with its releases under the same workloads.
+//! `cargo xtask releases`: compares the core with its latest release under the same workloads.
 //!
 //! The workspace must build without the history of git. So this module generates a package outside
 //! of it, which links `tests/releases` with each core and compiles the adapter once for each.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::api::{RELEASES, Release};
 use crate::project::Project;
 use crate::sh;
 
-/// A commit, a workload, and a count in which that commit is known to be worse than a release.
+/// The commit of the latest release.
+const LATEST: &str = "54b4542f";
+/// The commit of 0.4.0, the first release with a node.
+const FIRST_NODE: &str = "c52ac346";
+
+/// A commit, a workload, and a count in which that commit is known to be worse than another.
 const REGRESSIONS: [(&str, &str, &str, &str); 7] = [
-    ("3d41ff8c", "slow-disks", "writes applied", "0.2.0"),
-    ("3d41ff8c", "follower-overload", "reads answered", "0.2.0"),
-    ("3d41ff8c", "unapplied-log", "entries read", "0.2.0"),
-    ("c52ac346", "hung-leader-lagging", "longest wait", "0.3.0"),
-    ("c52ac346", "hung-leader-joining", "longest wait", "0.3.0"),
-    ("c52ac346", "slow-disks-recover", "longest wait", "0.3.0"),
-    ("c52ac346", "slow-network-recovers", "longest wait", "0.3.0"),
+    ("3d41ff8c", "slow-disks", "writes applied", "e2751e5"),
+    ("3d41ff8c", "follower-overload", "reads answered", "e2751e5"),
+    ("3d41ff8c", "unapplied-log", "entries read", "e2751e5"),
+    ("c52ac346", "hung-leader-lagging", "longest wait", "3d41ff8c"),
+    ("c52ac346", "hung-leader-joining", "longest wait", "3d41ff8c"),
+    ("c52ac346", "slow-disks-recover", "longest wait", "3d41ff8c"),
+    ("c52ac346", "slow-network-recovers", "longest wait", "3d41ff8c"),
 ];
 
 const PROGRAM: &str = "compare-releases";
 
+/// Says why the releases cannot be built, if that is so.
+pub(crate) fn why_missing(project: &Project) -> Option<String> {
+    let mut git = sh::command("git", &project.root);
+    let is_whole = sh::read(git.args(["rev-parse", "--is-shallow-repository"]))
+        .is_ok_and(|answer| answer == "false");
+    (!is_whole).then(|| "the releases are not in the git history: run `git fetch --unshallow`".into())
+}
+
 /// Runs the comparison with these arguments.
 ///
 /// # Errors
-/// A core cannot be built, or today's is clearly worse than a release.
+/// A core cannot be built, or today's is clearly worse than the release.
 pub(crate) fn releases(project: &Project, args: &[String]) -> Result<()> {
-    let today = args.iter().skip_while(|arg| *arg != "--today").nth(1);
-    let program = build(project, today.map(String::as_str).as_slice())?;
+    let named = args.windows(2).filter(|pair| ["--today", "--against"].contains(&&*pair[0]));
+    let program = build(project, named.map(|pair| &*pair[1]))?;
     sh::run(sh::command(program, &project.root).args(args))
 }
 
@@ -40,12 +53,11 @@ pub(crate) fn releases(project: &Project, args: &[String]) -> Result<()> {
 /// # Errors
 /// It misses a known regression, or finds a new one.
 pub(crate) fn check(project: &Project) -> Result<()> {
-    let mut commits = Vec::from(REGRESSIONS.map(|(commit, ..)| commit));
-    commits.dedup();
-    let program = build(project, &commits)?;
+    let program = build(project, REGRESSIONS.iter().flat_map(|it| [it.0, it.3]))?;
     for (commit, workload, count, release) in REGRESSIONS {
         let mut command = sh::command(&program, &project.root);
-        let output = command.args(["--today", commit, "--workload", workload]).output()?;
+        command.args(["--today", commit, "--against", release, "--workload", workload]);
+        let output = command.output()?;
         let finding = format!("{workload}, {count}: today is worse than {release}");
         let found = String::from_utf8_lossy(&output.stdout).contains(&format!("FAILED: {finding}"));
         ensure!(
@@ -63,12 +75,11 @@ pub(crate) fn check(project: &Project) -> Result<()> {
 /// # Errors
 /// The history lacks one of them, or it does not compile.
 pub(crate) fn servers(project: &Project) -> Result<[PathBuf; 2]> {
-    let [_, _, _, first, .., latest] = &RELEASES;
-    Ok([server(project, first)?, server(project, latest)?])
+    Ok([server(project, FIRST_NODE)?, server(project, LATEST)?])
 }
 
-fn server(project: &Project, Release { version, commit, .. }: &Release) -> Result<PathBuf> {
-    let folder = project.target_dir().join("releases").join(format!("server-{version}"));
+fn server(project: &Project, commit: &str) -> Result<PathBuf> {
+    let folder = project.target_dir().join("releases").join(format!("server-{commit}"));
     let program = sh::executable(&folder.join("target").join("debug"), "raft-kv-server");
     if !program.is_file() {
         sh::empty_folder(&folder)?;
@@ -81,21 +92,18 @@ fn server(project: &Project, Release { version, commit, .. }: &Release) -> Resul
     Ok(program)
 }
 
-/// Builds the program with the releases, the working tree and `commits`.
-fn build(project: &Project, commits: &[&str]) -> Result<PathBuf> {
+/// Builds the program with the working tree, the latest release and `commits`.
+fn build<'a>(project: &Project, commits: impl Iterator<Item = &'a str>) -> Result<PathBuf> {
     let suite = project.root.join("tests").join("releases");
     let mut package = Package::new(&suite);
-    let mut releases = Vec::new();
-    for Release { version, commit, .. } in RELEASES {
-        releases.push(package.add_core(version, &extract(project, commit)?));
-    }
     let tree = Source { package: "raft-core".to_owned(), folder: project.root.clone() };
-    let mut candidates = vec![package.add_core("tree", &tree)];
-    for commit in commits {
-        candidates.push(package.add_core(commit, &extract(project, commit)?));
+    let tree = package.add_core("tree", &tree);
+    let latest = package.add_core(LATEST, &extract(project, LATEST)?);
+    let mut others = Vec::new();
+    for commit in BTreeSet::from_iter(commits) {
+        others.push(package.add_core(commit, &extract(project, commit)?));
     }
-    let call =
-        format!("raft_releases::main(&[{}], &[{}])", releases.join(","), candidates.join(","));
+    let call = format!("raft_releases::main({tree}, {latest}, &[{}])", others.join(","));
     let main = format!("{}fn main() -> std::process::ExitCode {{ {call} }}\n", package.modules);
 
     let folder = project.target_dir().join("releases").join(PROGRAM);

@@ -34,9 +34,6 @@ const RUFF: &str = "0.17.8";
 const MATURIN: &str = "1.17.1";
 const CARGO_MUTANTS: &str = "27.1.0";
 const CARGO_DENY: &str = "0.20.2";
-/// Each version of this tool reads only certain versions of rustdoc's JSON format. After an update
-/// of Rust, this version may need an update too.
-const CARGO_SEMVER_CHECKS: &str = "0.51.0";
 
 /// A program that the project needs in an exact version.
 #[derive(Debug)]
@@ -116,17 +113,6 @@ pub(crate) fn cargo_mutants() -> Tool {
         source: Source::Crate { flags: &["--debug"], c_flags: "" },
         programs: &["cargo-mutants"],
         takes: "a minute and a half",
-    }
-}
-
-/// Compares the public items of two versions of a library.
-pub(crate) fn cargo_semver_checks() -> Tool {
-    Tool {
-        package: "cargo-semver-checks",
-        version: CARGO_SEMVER_CHECKS.to_owned(),
-        source: Source::Crate { flags: &[], c_flags: "" },
-        programs: &["cargo-semver-checks"],
-        takes: "3 minutes",
     }
 }
 

@@ -276,6 +276,24 @@ mod with_go {
     }
 
     #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn the_causes_that_the_last_release_has_stored_are_recognised_and_can_be_fixed() {
+        let forgets = ("election.go", "args.CandidateId\n\t\trf.persist()", "args.CandidateId // lost");
+        let (last_term, wrong_term) = ("rf.entry(rf.lastIndex()).Term}", "rf.currentTerm - 1}");
+        let lies = ("election.go", last_term, wrong_term);
+        for (name, edit) in [("vote-lost", forgets), ("wrong-last-log-term/sendRequestVote", lies)] {
+            let (folder, file) = (lab(&[edit]), format!("known/{}.json", name.replace('/', ".")));
+            let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/samples/0.7.0");
+            fs::create_dir_all(folder.file("recordings/known")).unwrap();
+            fs::copy(format!("{samples}/{file}"), folder.file("recordings").join(file)).unwrap();
+            let retry = format!("check src/raft --run {name}");
+            assert_eq!(statuses(&folder.result(&retry, 1)), [(name, "still there")]);
+            folder.undo(edit);
+            assert_eq!(statuses(&folder.result(&retry, 0)), [(name, "fixed")]);
+        }
+    }
+
+    #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn a_cause_that_a_release_has_stored_in_part_a_can_be_fixed_there() {
         let folder = lab(&[]);

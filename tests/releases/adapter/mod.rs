@@ -1,6 +1,6 @@
-//! Implements [`Peer`] with the API of 0.2.0. The parent module names the core as `tested`.
+//! Implements [`Peer`]. The parent module names the core as `tested`.
 //!
-//! The adapter stands for an application that nobody has updated, so it must use no newer call.
+//! The self-test compiles this file with the core of 0.2.0, too, so it uses no newer call.
 
 mod storage;
 
@@ -144,14 +144,6 @@ impl<S: Store> Peer for Adapter<S> {
         self.node.store().take_entries_read()
     }
 }
-
-/// With 0.1.0, an application refuses a change by not applying it.
-#[allow(dead_code, reason = "later versions have a method of this name, which takes precedence")]
-trait RefuseConfChange {
-    fn refuse_conf_change(&mut self) {}
-}
-
-impl<S: Store> RefuseConfChange for RawNode<S> {}
 
 /// Converts between the protobuf types of two versions.
 fn convert<T: Protobuf + Default>(value: &impl Protobuf) -> Result<T, Fatal> {

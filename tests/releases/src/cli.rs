@@ -1,69 +1,52 @@
-//! The command line of `cargo xtask releases`.
+//! The command line of `cargo xtask releases`, whose help describes the options.
 
-use std::env;
+use std::num::NonZeroU64;
 use std::process::ExitCode;
 
-use crate::comparison::{Comparison, Finding};
+use clap::Parser;
+use clap::builder::PossibleValuesParser;
+
+use crate::comparison::Comparison;
 use crate::peer::Core;
 use crate::workloads::WORKLOADS;
 
-/// Compares the first of `candidates`, or the one that `--today` names, with all `releases`.
-pub fn main(releases: &[Core], candidates: &[Core]) -> ExitCode {
-    match findings(releases, candidates) {
-        Ok(findings) => report(&findings),
-        Err(error) => {
-            eprintln!("error: {error}; see `cargo xtask help`");
-            ExitCode::from(2)
-        }
-    }
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask releases")]
+struct Options {
+    #[arg(long)]
+    today: Option<String>,
+    #[arg(long)]
+    against: Option<String>,
+    #[arg(long, value_parser = PossibleValuesParser::new(WORKLOADS.iter().map(|it| it.name)))]
+    workload: Option<String>,
+    #[arg(long, default_value = "0")]
+    start: u32,
+    #[arg(long, default_value = "100")]
+    seeds: NonZeroU64,
+    #[arg(long)]
+    trace: bool,
 }
 
-fn report(findings: &[Finding]) -> ExitCode {
+/// Compares `tree` with `latest`, or the cores among `others` that the options name in their place.
+pub fn main(tree: Core, latest: Core, others: &[Core]) -> ExitCode {
+    let Options { today, against, workload, start, seeds, trace } = Options::parse();
+    let named = |name: Option<String>| others.iter().find(|it| Some(it.name) == name.as_deref());
+    let comparison = Comparison {
+        release: *named(against).unwrap_or(&latest),
+        today: Core { name: "today", ..*named(today).unwrap_or(&tree) },
+        seeds: start.into()..seeds.get().saturating_add(start.into()),
+        trace,
+    };
+    let chosen = WORKLOADS.iter().filter(|it| workload.as_ref().is_none_or(|name| it.name == name));
+    let findings = Vec::from_iter(chosen.flat_map(|workload| comparison.judge(workload)));
     println!();
-    for Finding { text, accepted } in findings {
-        match accepted {
-            Some(reason) => println!("accepted: {text}, because {reason}"),
-            None => println!("FAILED: {text}"),
-        }
+    for finding in &findings {
+        println!("FAILED: {finding}");
     }
-    let failed = findings.iter().filter(|it| it.accepted.is_none()).count();
-    println!("clearly worse: {failed} failed, {} accepted", findings.len() - failed);
-    if failed == 0 {
+    println!("clearly worse: {}", findings.len());
+    if findings.is_empty() {
         return ExitCode::SUCCESS;
     }
     println!("to see one seed: cargo xtask releases --workload W --start S --seeds 1 --trace");
     ExitCode::FAILURE
-}
-
-fn findings(releases: &[Core], candidates: &[Core]) -> Result<Vec<Finding>, String> {
-    let (mut start, mut seeds, mut trace) = (0, 100, false);
-    let mut today = &candidates[0];
-    let mut workloads = Vec::from_iter(WORKLOADS);
-    let mut args = env::args().skip(1);
-    while let Some(option) = args.next() {
-        let mut value = || args.next().ok_or(format!("{option} needs a value"));
-        match option.as_str() {
-            "--today" => today = find(candidates, |it| it.name, &value()?)?,
-            "--workload" => workloads = vec![find(WORKLOADS, |it| it.name, &value()?)?],
-            "--start" => start = number(&value()?)?,
-            "--seeds" => seeds = number(&value()?)?,
-            "--trace" => trace = true,
-            _ => return Err(format!("no option `{option}`")),
-        }
-    }
-    let seeds = start..start.saturating_add(seeds);
-    if seeds.is_empty() {
-        return Err("there is no seed to run".to_owned());
-    }
-    let comparison = Comparison { releases, today: Core { name: "today", ..*today }, seeds, trace };
-    Ok(workloads.into_iter().flat_map(|workload| comparison.judge(workload)).collect())
-}
-
-fn number(text: &str) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("`{text}` is not a number"))
-}
-
-fn find<'a, T>(all: &'a [T], name_of: fn(&T) -> &str, name: &str) -> Result<&'a T, String> {
-    let names = Vec::from_iter(all.iter().map(name_of)).join(", ");
-    all.iter().find(|it| name_of(it) == name).ok_or(format!("`{name}` is none of {names}"))
 }

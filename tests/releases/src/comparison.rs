@@ -3,48 +3,34 @@
 use std::ops::Range;
 use std::{panic, thread};
 
-use crate::accepted::{self, Runs};
 use crate::cluster::{self, Setup};
 use crate::counts::{Count, Counts};
 use crate::peer::Core;
 use crate::workloads::Workload;
 
-pub(crate) struct Comparison<'a> {
-    pub(crate) releases: &'a [Core],
+pub(crate) struct Comparison {
+    pub(crate) release: Core,
     pub(crate) today: Core,
     pub(crate) seeds: Range<u64>,
     pub(crate) trace: bool,
 }
 
-/// A count that is clearly worse than with a release.
-pub(crate) struct Finding {
-    pub(crate) text: String,
-    /// The reason why it does not fail the comparison.
-    pub(crate) accepted: Option<&'static str>,
-}
-
 /// The runs of one setup, one for each seed.
 struct Row {
     name: String,
-    setup: Setup,
     runs: Vec<Counts>,
 }
 
-impl Comparison<'_> {
+impl Comparison {
     /// Prints the table of `workload`. Returns the counts that are clearly worse today.
-    pub(crate) fn judge(&self, workload: &Workload) -> Vec<Finding> {
+    pub(crate) fn judge(&self, workload: &Workload) -> Vec<String> {
         println!("\n{:<22}{}", workload.name, Count::ALL.map(|(_, name)| name).join("  "));
         let row = |first, upgrade| self.row(workload, Setup { first, upgrade });
         let today = row(self.today, None);
-        let mut findings = Vec::new();
-        for &release in self.releases {
-            findings.extend(self.findings(workload, &today, &row(release, None)));
-        }
-        for &release in self.releases {
-            // Restarts cost something by themselves, so the release gets the same ones.
-            let restarted = row(release, Some(release));
-            findings.extend(self.findings(workload, &row(release, Some(self.today)), &restarted));
-        }
+        let mut findings = self.findings(workload, &today, &row(self.release, None));
+        // Restarts cost something by themselves, so the release gets the same ones.
+        let restarted = row(self.release, Some(self.release));
+        findings.extend(self.findings(workload, &row(self.release, Some(self.today)), &restarted));
         findings
     }
 
@@ -62,7 +48,7 @@ impl Comparison<'_> {
         let cells =
             Count::ALL.map(|(count, title)| format!("{:1$}", count.total(&runs), title.len()));
         println!("  {name:<20}{}", cells.join("  "));
-        Row { name, setup, runs }
+        Row { name, runs }
     }
 
     fn map_seeds(&self, run: impl Fn(&u64) -> Counts + Sync) -> Vec<Counts> {
@@ -76,15 +62,14 @@ impl Comparison<'_> {
         })
     }
 
-    fn findings(&self, workload: &Workload, today: &Row, release: &Row) -> Vec<Finding> {
+    fn findings(&self, workload: &Workload, today: &Row, release: &Row) -> Vec<String> {
         let (new, old) = (&today.runs, &release.runs);
-        let runs = if today.setup.upgrade.is_some() { Runs::Upgrade } else { Runs::Alone };
         let describe = |(count, title): (Count, &str)| {
             let lost = count.losses(new, old);
             let worst = lost.iter().max_by_key(|&&at| new[at][count].abs_diff(old[at][count]))?;
             let baseline = count.total(old);
             let percent = (100 * count.total(new).abs_diff(baseline)).div_ceil(baseline.max(1));
-            let text = format!(
+            Some(format!(
                 "{}, {title}: {} is worse than {} in {} seeds (most in seed {}) and better in {}; \
                  the totals differ by {percent}%",
                 workload.name,
@@ -93,10 +78,7 @@ impl Comparison<'_> {
                 lost.len(),
                 self.seeds.start + *worst as u64,
                 count.losses(old, new).len(),
-            );
-            let version = release.setup.first.name;
-            let accepted = accepted::reason(version, workload.name, runs, count, percent);
-            Some(Finding { text, accepted })
+            ))
         };
         let worse = Count::ALL.into_iter().filter(|(count, _)| count.is_clearly_worse(new, old));
         worse.filter_map(describe).collect()

@@ -1,4 +1,4 @@
-//! Runs the same seeded workloads on several versions of `raft-core`, and compares their counts.
+//! Runs the same seeded workloads on two versions of `raft-core`, and compares their counts.
 //! `cargo xtask releases` links this library with the cores that it takes from git.
 //!
 //! Time passes in ticks, so that progress can be counted while a fault lasts, and the wait for a
@@ -11,12 +11,10 @@
 //! | `node.rs` | the application around a core: its disk and its state machine |
 //! | `cluster/` | the network, the clients and the faults of a run |
 //! | `counts.rs` | the result of a run, and the rule for "clearly worse" |
-//! | `accepted.rs` | the known costs of safeguards, each with a bound |
 //! | `comparison.rs`, `cli.rs` | the runs of a workload, the table, and the command line |
 
 #![allow(missing_docs, reason = "nobody publishes this crate")]
 
-mod accepted;
 mod cli;
 mod cluster;
 mod comparison;

@@ -159,7 +159,7 @@ fn leader_overload(plan: &mut Plan, rng: &mut Rng) {
 
 fn follower_overload(plan: &mut Plan, rng: &mut Rng) {
     plan.reader = Target::Follower;
-    // Up to 0.2.0 a follower had no limit. Now it owes only the rate that its limit allows.
+    // A follower owes only the rate that its limit allows.
     plan.allowed_read_rate = Some(read_overload(plan, rng, 4));
 }
 

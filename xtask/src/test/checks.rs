@@ -7,7 +7,7 @@ use anyhow::Result;
 use super::report::Outcome;
 use crate::dist::{self, SWEPT_SEEDS};
 use crate::project::Project;
-use crate::{api, bench, browser, built_page, labs, optimised, page, raft_rs, rust, scripts, sh};
+use crate::{bench, browser, built_page, labs, optimised, page, raft_rs, rust, scripts, sh};
 
 /// The crates that the page is made of.
 const PAGE_CRATES: [&str; 10] =
@@ -75,18 +75,6 @@ pub(super) fn no_std(project: &Project) -> Result<Outcome> {
     }
     bench::check_imports(project)?;
     Ok(Outcome::Passed)
-}
-
-pub(super) fn api(project: &Project) -> Result<Outcome> {
-    api::check(project)?;
-    Ok(without_releases(project).map_or(Outcome::Passed, |why| Outcome::passed_but(&why)))
-}
-
-/// Says why the libraries cannot be compared with the releases, if that is so.
-pub(super) fn without_releases(project: &Project) -> Option<String> {
-    let why = "this is a shallow clone: run `git fetch --unshallow`";
-    api::missing_release(project)
-        .map(|it| format!("cannot compare with {it}: not in the git history; {why}"))
 }
 
 pub(super) fn labs(project: &Project) -> Result<Outcome> {

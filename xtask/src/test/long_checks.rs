@@ -4,11 +4,11 @@ use std::process::Command;
 
 use anyhow::Result;
 
-use super::checks::{passes, real_nodes_with, without_releases};
+use super::checks::{passes, real_nodes_with};
 use super::report::Outcome;
 use crate::project::Project;
 use crate::{
-    api, built_page, engines, installs, interop, labs, node, optimised, platforms, raft_rs,
+    built_page, engines, installs, interop, labs, node, optimised, platforms, raft_rs,
     releases, sh, tools, world,
 };
 
@@ -57,14 +57,6 @@ pub(super) fn deny(project: &Project) -> Result<Outcome> {
         return Ok(Outcome::passed_but("advisories were skipped: the database is unreachable"));
     }
     passes(deny().args(check).arg("advisories"))
-}
-
-pub(super) fn api(project: &Project) -> Result<Outcome> {
-    if let Some(why) = without_releases(project) {
-        return Ok(Outcome::left_out(&why));
-    }
-    api::check_older_releases(project)?;
-    api::check_semver(project).map(|()| Outcome::Passed)
 }
 
 /// More seeds for the tests with random runs than the step `slow` gives them.
@@ -144,7 +136,7 @@ pub(super) fn nodes(project: &Project) -> Result<Outcome> {
     sh::run(search.arg("simulation::tests::random_runs").envs(MORE_SEEDS))?;
     let requests = ("NODE_REQUESTS", "100000");
     real_nodes_with(project, "node", &[requests])?;
-    if let Some(reason) = without_releases(project) {
+    if let Some(reason) = releases::why_missing(project) {
         return Ok(Outcome::passed_but(&reason));
     }
     for server in releases::servers(project)? {
@@ -209,7 +201,7 @@ pub(super) fn interop(project: &Project) -> Result<Outcome> {
 }
 
 pub(super) fn releases(project: &Project) -> Result<Outcome> {
-    match without_releases(project) {
+    match releases::why_missing(project) {
         Some(why) => Ok(Outcome::left_out(&why)),
         None => releases::check(project).map(|()| Outcome::Passed),
     }

@@ -50,7 +50,6 @@ pub(super) const STEPS: &[Step] = &[
     step("scripts", "lint and type-check new JavaScript, TypeScript and Python", checks::scripts).needs(&[&GIT, &NODE, &PIP]),
     step("docs", "check that the documentation builds without warnings", checks::docs),
     step("no-std", "build the core for wasm (with no imports) and for bare metal", checks::no_std),
-    step("api", "check the public API against the listings and the latest release", checks::api).needs(&[&GIT]),
     step("labs", "lint the Go sources; record and test Go implementations of Raft", checks::labs).needs(FOR_GO),
     step("sweep", "check all invariants on 5,000 clusters, covering every fault type", checks::sweep),
     step("node", "check linearizability of real servers under kills, pauses and partitions", checks::real_nodes),
@@ -63,7 +62,6 @@ pub(super) const STEPS: &[Step] = &[
     long("long-install", "check that the archive, wheel and cargo install builds each report a finding", long::install).on_page().needs(&[&GIT, &NODE, &PIP, &BROWSER]),
     long("long-readme", "check that both serve commands follow edits, and that cargo run --example tcp works", long::readme).in_browser().needs(FOR_FLOWS),
     long("deny", "audit dependency licences, sources and advisories", long::deny),
-    long("long-api", "check the public API against every release; run cargo-semver-checks", long::api).needs(&[&GIT]),
     long("fuzz", "check that the targets for libFuzzer compile", long::fuzz),
     long("long-core", "run the core's MIT, fuzz and replay tests with more seeds", long::core),
     long("long-core-mutants", "check that the core's quick tests catch every unlisted mutant", long::core_mutants).needs(&[&GIT]),
@@ -79,7 +77,7 @@ pub(super) const STEPS: &[Step] = &[
     long("long-platforms", "compile Rust and Go for macOS and Windows; reproduce a stress seed on arm64", long::platforms).needs(&[&PIP, &QEMU]),
     long("interop", "check all invariants on 500 clusters mixed with raft-rs nodes", long::short_interop),
     long("long-interop", "run 30,000 clusters mixed with raft-rs nodes", long::interop),
-    long("long-releases", "check the core for regressions against releases, also in mixed clusters", long::releases).needs(&[&GIT]),
+    long("long-releases", "check the core for regressions against the latest release, also in mixed clusters", long::releases).needs(&[&GIT]),
     long("long-sweep", "test 100,000 clusters under faults, the bug zoo, and release build digests", long::sweep),
 ];
 
@@ -88,14 +86,13 @@ pub(super) const STEPS: &[Step] = &[
 pub(super) const PARTS: &[(&str, &[&str])] = &[
     (
         "form",
-        &["native", "fmt", "imports", "clippy", "clippy-wasm", "docs", "no-std", "api", "wasm"],
+        &["native", "fmt", "imports", "clippy", "clippy-wasm", "docs", "no-std", "wasm"],
     ),
     ("tests", &["slow", "scripts", "labs", "slow-variants", "lab-variants", "sweep", "node"]),
     ("page", &[PAGE, "size", "e2e", "engines"]),
     ("flows", &[PAGE, "long-e2e"]),
     ("install", &[PAGE, "long-install"]),
     ("readme", &["long-readme", "deny"]),
-    ("api", &["long-api"]),
     ("core", &["fuzz", "long-core", "interop", "long-interop", "long-releases"]),
     ("core-mutants", &["long-core-mutants"]),
     ("store", &["long-native"]),

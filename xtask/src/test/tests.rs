@@ -35,20 +35,6 @@ fn an_unknown_step_or_part_is_an_error() {
 }
 
 #[test]
-fn the_steps_of_each_release_are_still_there() {
-    let samples = Project::find().unwrap().root.join("tests/samples");
-    for release in crate::api::RELEASES {
-        let kept = fs::read_to_string(samples.join(release.version).join("commands.txt")).unwrap();
-        let lines: Vec<_> =
-            kept.lines().filter_map(|it| it.strip_prefix("cargo xtask test ")).collect();
-        assert!(!lines.is_empty(), "{}", release.version);
-        for line in lines {
-            assert!(selected(&options(line)).is_ok(), "{line}");
-        }
-    }
-}
-
-#[test]
 fn each_step_is_in_one_part_and_a_part_builds_the_page_that_it_tests() {
     for step in STEPS.iter().filter(|step| step.name != PAGE) {
         let parts: Vec<_> = PARTS.iter().filter(|(_, steps)| steps.contains(&step.name)).collect();
