@@ -100,20 +100,6 @@ test("a search that cannot load a page says so, and tries again", async (t) => {
   await page.waitForURL(/stress.html$/);
 });
 
-test("a link to a page that has moved leads to its section, within the content policy", async (t) => {
-  const { page, errors } = await openManual(t, "contents.html");
-  for (const [old, now] of [
-    ["trace.html", "scenario.html#traces"],
-    ["link.html#the-view", "scenario.html#the-view"],
-    ["raft-rs.html#members", "divergence.html#membership-changes"],
-    ["tinykv-3a.zh.html#场景", "tinykv.zh.html#场景"],
-  ]) {
-    await page.goto(new URL(old, page.url()).href, { waitUntil: "commit" });
-    await page.waitForURL(({ href }) => decodeURI(href).endsWith(now));
-  }
-  assert.deepEqual(errors, []);
-});
-
 test("a reader of Chinese stays with the Chinese pages", async (t) => {
   const { page } = await openManual(t, "your-raft.html");
   await page.getByRole("link", { name: "中文" }).click();

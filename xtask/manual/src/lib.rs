@@ -4,7 +4,6 @@ mod contents;
 mod language;
 mod layout;
 mod links;
-mod moved;
 mod render;
 #[cfg(test)]
 mod tests;
@@ -21,8 +20,7 @@ use crate::language::Language;
 use crate::layout::Page;
 
 /// The scripts in `www/manual`.
-const SCRIPTS: [&str; 6] =
-    ["moved.js", "ranking.js", "search.js", "sections.js", "sidebar.js", "theme.js"];
+const SCRIPTS: [&str; 5] = ["ranking.js", "search.js", "sections.js", "sidebar.js", "theme.js"];
 
 /// The folder of the manual, beside the page's `index.html`.
 const FOLDER: &str = "manual";
@@ -73,7 +71,7 @@ pub fn files<'a>(
     Ok(files.into_iter().map(|(name, bytes)| (format!("{FOLDER}/{name}"), bytes)).collect())
 }
 
-/// The text of each Markdown file that has not moved, by its path from `root`.
+/// The text of each Markdown file, by its path from `root`.
 ///
 /// # Errors
 /// A file cannot be read.
@@ -91,7 +89,7 @@ pub fn sources(root: &Path) -> Result<BTreeMap<String, String>> {
             fs::read_to_string(root.join(&path)).with_context(|| format!("cannot read {path}"))?;
         Ok((path, text))
     };
-    paths.retain(|path| path.ends_with(".md") && moved::new_location(path).is_none());
+    paths.retain(|path| path.ends_with(".md"));
     paths.into_iter().map(read).collect()
 }
 
@@ -104,7 +102,7 @@ pub fn pages(
     sources: &BTreeMap<String, String>,
     repository: Option<&str>,
 ) -> Result<Vec<(String, String)>> {
-    let mut pages: Vec<_> = moved::redirects().collect();
+    let mut pages = Vec::new();
     for language in Language::ALL {
         let list = language.contents();
         let markdown = sources.get(&list).with_context(|| format!("{list} is missing"))?;

@@ -1,6 +1,5 @@
 //! Builds the real manual, and checks its links and its navigation.
 
-mod released;
 mod translations;
 
 use super::*;
@@ -129,14 +128,11 @@ fn without_a_repository_the_manual_carries_the_linked_sources() {
 }
 
 #[test]
-fn the_anchors_that_released_pages_link_to_stay() {
+fn the_manual_has_the_anchors_that_the_playground_links_to() {
     let manual = manual(None);
-    for (page, id) in [
-        ("your-raft", "1-get-raft-sim"),
-        ("other-rafts", "plain-logs"),
-        ("rules", "grant_vote"),
-        ("architecture", "glossary"),
-    ] {
+    for (page, id) in
+        [("your-raft", "1-get-raft-sim"), ("other-rafts", "plain-logs"), ("rules", "grant_vote")]
+    {
         assert!(ids(&manual[&format!("manual/{page}.html")]).any(|it| it == id), "{page}#{id}");
     }
 }
