@@ -201,7 +201,7 @@ const TAKEOVER_MS = 5_000;
 
 /**
  * Sends `question` to a service worker and resolves to its answer. It never resolves if the worker
- * is from version 0.1.0 or has been replaced.
+ * has been replaced.
  */
 function ask(worker, question) {
   const { port1, port2 } = new MessageChannel();

@@ -8,7 +8,6 @@ mod pace;
 mod page;
 mod phone_sheet;
 mod render_schedule;
-mod returning_visitor;
 #[cfg(all(test, target_arch = "wasm32"))]
 mod tests;
 mod tool;
@@ -24,7 +23,6 @@ use crate::session::launch_options::LaunchOptions;
 pub fn run() {
     wasm_bindgen_futures::spawn_local(async {
         let query = web_sys::window().and_then(|window| window.location().search().ok());
-        let knows_old_page = returning_visitor::needs_note();
         let launch = LaunchOptions::parse(&query.unwrap_or_default(), url::fragment().as_deref());
         if launch.needs_gallery() && !gallery_file::load().await {
             // A page that started would overwrite the address, which the user needs to try again.
@@ -34,20 +32,20 @@ pub fn run() {
             return fail_to_load("the code for recordings could not be loaded");
         }
         match Session::open(&launch).await {
-            Ok(session) => show(session, knows_old_page),
+            Ok(session) => show(session),
             // `Session::open` only fails on a scenario that should be valid, so this is a bug.
             Err(error) => fail(&error.to_string()),
         }
     });
 }
 
-fn show(session: Rc<Session>, knows_old_page: bool) {
+fn show(session: Rc<Session>) {
     let root = web_sys::window().and_then(|window| window.document()?.get_element_by_id("app"));
     let Some(root) = root else { return fail("the page has no place for the app") };
     // Remove the loading message.
     root.set_text_content(None);
     js_api::install(&session);
-    yew::Renderer::<App>::with_root_and_props(root, AppProps { session, knows_old_page }).render();
+    yew::Renderer::<App>::with_root_and_props(root, AppProps { session }).render();
 }
 
 /// Makes `www/start.js` show the box for a missing part, which offers to load the page again.

@@ -13,9 +13,6 @@ pub(super) struct NoticesProps {
     pub(super) on_remedy: Callback<(Notice, NoticeAction)>,
     /// Called when the user dismisses a notice.
     pub(super) on_dismiss: Callback<Notice>,
-    /// Called when the user dismisses the note that tells users of an earlier version where the
-    /// buttons have moved. None hides the note.
-    pub(super) on_dismiss_changes_note: Option<Callback<MouseEvent>>,
 }
 
 /// Shows each notice as a banner.
@@ -61,15 +58,5 @@ pub(super) fn Notices(props: &NoticesProps) -> Html {
             </div>
         }
     };
-    html! {
-        <>
-            { for props.notices.iter().map(banner) }
-            if let Some(onclick) = props.on_dismiss_changes_note.clone() {
-                <div class="notice quiet-notice" role="status">
-                    <p>{ lang.where_buttons_went() }</p>
-                    <button {onclick}>{ lang.dismiss() }</button>
-                </div>
-            }
-        </>
-    }
+    props.notices.iter().map(banner).collect()
 }

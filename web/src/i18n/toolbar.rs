@@ -61,10 +61,6 @@ texts! {
     language { "Language" "语言" }
     reset_ask { "Discard this cluster?" "要丢弃这个集群吗？" }
     reset_no { "Keep" "保留" }
-    where_buttons_went {
-        "This page has a new order. Clusters, Help, language and theme are in the menu ⋯ at the upper right. The tabs stand at the left, and what can be done to a peer stands beside it once you select it."
-        "页面布局已更新。集群、帮助、语言和主题都在右上角的菜单 ⋯ 中。原来的标签页在左侧；选中节点后，可对它执行的操作就在旁边。"
-    }
     close { "Close" "关闭" }
     dismiss { "Dismiss" "知道了" }
     reload { "Reload" "重新加载" }

@@ -54,16 +54,6 @@ impl Drop for TabLock {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Holder {
-    Nobody,
-    /// Tabs that observe the cluster with version 0.1.0 of the page. Such a tab queues for a shared
-    /// lock to learn when the owner is gone. If the tab is frozen, it never releases that lock.
-    Watchers,
-    /// A tab that runs the cluster.
-    Owner,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LockRequest {
     /// Take the lock only if it is free.
     IfAvailable,
@@ -90,11 +80,11 @@ pub(super) async fn acquire(
             Err(_) => return Ok(None),
         }
         if refusals >= TRIES {
-            match holder(&manager, name).await {
-                Some(Holder::Owner) | None => return Err(OpenError::Held),
+            match is_held(&manager, name).await {
+                Some(true) | None => return Err(OpenError::Held),
                 // The holder has just left. Ask again.
-                Some(Holder::Nobody) if refusals < 2 * TRIES => {}
-                Some(_) => mode = LockRequest::Steal,
+                Some(false) if refusals < 2 * TRIES => {}
+                Some(false) => mode = LockRequest::Steal,
             }
         }
         wait::sleep(PAUSE_MS).await;
@@ -152,18 +142,12 @@ fn granted(held: Promise, answer: Function) -> Function {
     granted.unchecked_into()
 }
 
-/// Asks the browser which kind of tab holds the lock. Returns `None` if the query fails.
-async fn holder(manager: &LockManager, name: &str) -> Option<Holder> {
+/// Asks the browser whether a tab holds the lock. Returns `None` if the query fails.
+async fn is_held(manager: &LockManager, name: &str) -> Option<bool> {
     let locks = JsFuture::from(manager.query().ok()?).await.ok()?;
     let held: Array = Reflect::get(&locks, &"held".into()).ok()?.dyn_into().ok()?;
-    let text = |lock: &JsValue, field: &str| Reflect::get(lock, &field.into()).ok()?.as_string();
-    let ours = held.iter().find(|lock| text(lock, "name").as_deref() == Some(name));
-    Some(match ours.map(|lock| text(&lock, "mode")) {
-        None => Holder::Nobody,
-        // An owner has an exclusive lock.
-        Some(mode) if mode.as_deref() == Some("shared") => Holder::Watchers,
-        Some(_) => Holder::Owner,
-    })
+    let name_of = |lock: &JsValue| Reflect::get(lock, &"name".into()).ok()?.as_string();
+    Some(held.iter().any(|lock| name_of(&lock).as_deref() == Some(name)))
 }
 
 /// Resolves to true when no tab runs the cluster. Resolves to false if the lock cannot be queried,
@@ -171,10 +155,10 @@ async fn holder(manager: &LockManager, name: &str) -> Option<Holder> {
 pub(super) async fn until_free(name: &str, is_over: impl Fn() -> bool) -> bool {
     let Some(manager) = manager() else { return false };
     while !is_over() {
-        match holder(&manager, name).await {
+        match is_held(&manager, name).await {
             None => return false,
-            Some(Holder::Owner) => wait::sleep(WATCH_MS).await,
-            Some(_) => return !is_over(),
+            Some(true) => wait::sleep(WATCH_MS).await,
+            Some(false) => return !is_over(),
         }
     }
     false

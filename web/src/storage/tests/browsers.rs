@@ -5,19 +5,8 @@
 
 use super::helpers::*;
 use crate::storage::{ClusterList, CommitPosition, DiskLost, Observer, VERSION, Warning, Writer};
-use js_sys::Function;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
-
-#[wasm_bindgen_test]
-async fn a_frozen_tab_that_watched_does_not_keep_others_from_the_disk() {
-    let release = share_lock("frozen").await.expect("a share");
-    let (mut disk, ..) = opened("frozen").await;
-    disk.commit(&one("a", "1")).await.expect("a commit");
-    release.unchecked_into::<Function>().call0(&JsValue::NULL).expect("it ends");
-    drop(disk);
-    assert_eq!(kv(&reloaded("frozen").await), pairs(&[("a", "1")]));
-}
 
 #[wasm_bindgen_test]
 async fn a_tab_that_waits_leaves_no_request_that_a_frozen_tab_would_be_granted() {

@@ -57,8 +57,6 @@ extern "C" {
     pub(crate) fn break_all_puts() -> Function;
 
     #[wasm_bindgen(catch)]
-    pub(crate) async fn share_lock(name: &str) -> Result<JsValue, JsValue>;
-    #[wasm_bindgen(catch)]
     pub(crate) async fn lock_requests(name: &str) -> Result<JsValue, JsValue>;
     #[wasm_bindgen(catch)]
     pub(crate) async fn keep_open(name: &str) -> Result<JsValue, JsValue>;

@@ -161,13 +161,6 @@ export function storage_that_says(persisted, usage, quota) {
   };
 }
 
-/** Holds a share of a lock, as a watching tab of version 0.1.0 does that the browser has frozen. */
-export function share_lock(name) {
-  return new Promise((granted) => {
-    navigator.locks.request(name, { mode: "shared" }, () => new Promise((release) => granted(release)));
-  });
-}
-
 /** How many requests wait for a lock. */
 export async function lock_requests(name) {
   const { pending } = await navigator.locks.query();
