@@ -106,8 +106,15 @@ impl Node {
         let mut raft = begin(&config, disk)?;
         // With a random number, the peer can tell replies to its reads from those to an earlier start.
         raft.set_start_id(RandomState::new().hash_one(id));
-        let (proposals, readers, reads) = Default::default();
-        Ok(Self { raft, machine, network, proposals, readers, read_count: 0, reads })
+        Ok(Self {
+            raft,
+            machine,
+            network,
+            proposals: BTreeMap::new(),
+            readers: BTreeMap::new(),
+            read_count: 0,
+            reads: Vec::new(),
+        })
     }
 
     /// Runs until the power failure. Returns the disk.

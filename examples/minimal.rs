@@ -44,8 +44,14 @@ impl Peer {
         // This refuses a storage without members or data: a lost disk. A new peer of a running
         // cluster calls `RawNode::join` instead, with an empty storage.
         let raft = RawNode::restart(&config, storage)?;
-        let (reads, replies, failed_reads) = Default::default();
-        Ok(Self { raft, text, applied, reads, replies, failed_reads })
+        Ok(Self {
+            raft,
+            text,
+            applied,
+            reads: Vec::new(),
+            replies: Vec::new(),
+            failed_reads: Vec::new(),
+        })
     }
 
     /// Call this after ticks, messages and requests: once for all that are waiting, so that they

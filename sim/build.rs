@@ -5,9 +5,11 @@
 
 use std::error::Error;
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
+
+use walkdir::WalkDir;
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
@@ -48,7 +50,13 @@ fn embed_page() -> Result<()> {
         );
     }
     let mut rows = String::new();
-    list_files(&page, "", &mut rows)?;
+    for file in WalkDir::new(&page).follow_links(true).sort_by_file_name() {
+        let path = file?.into_path();
+        if path.is_file() {
+            let name = path.strip_prefix(&page)?.to_string_lossy().replace(MAIN_SEPARATOR, "/");
+            writeln!(rows, "    ({name:?}, include_bytes!({path:?})),")?;
+        }
+    }
     Ok(fs::write(out.join("page.rs"), format!("&[\n{rows}]"))?)
 }
 
@@ -56,20 +64,6 @@ fn embed_page() -> Result<()> {
 fn lacks_editor(page: &Path) -> Result<bool> {
     let mut scripts = fs::read_dir(page)?.flatten().map(|it| it.path().join("index.js"));
     Ok(scripts.any(|it| fs::read(it).is_ok_and(|text| text.starts_with(b"export const missing"))))
-}
-
-fn list_files(folder: &Path, prefix: &str, rows: &mut String) -> Result<()> {
-    let mut files = fs::read_dir(folder)?.collect::<std::io::Result<Vec<_>>>()?;
-    files.sort_by_key(fs::DirEntry::file_name);
-    for file in files {
-        let (name, path) = (format!("{prefix}{}", file.file_name().display()), file.path());
-        if path.is_dir() {
-            list_files(&path, &format!("{name}/"), rows)?;
-        } else {
-            writeln!(rows, "    ({name:?}, include_bytes!({path:?})),")?;
-        }
-    }
-    Ok(())
 }
 
 /// Builds the page in the folder `out`, and returns its folder.

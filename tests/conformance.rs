@@ -66,16 +66,11 @@ fn tests() -> io::Result<Vec<Test>> {
 
 fn tests_below(source: &Path) -> io::Result<Vec<Test>> {
     let mut tests = Vec::new();
-    let mut folders = vec![source.to_path_buf()];
-    while let Some(folder) = folders.pop() {
-        for file in fs::read_dir(folder)? {
-            let path = file?.path();
-            if path.is_dir() {
-                folders.push(path);
-            } else if path.extension().is_some_and(|extension| extension == "rs") {
-                let module = module(path.strip_prefix(source).unwrap_or(&path));
-                tests.extend(tests_in(&fs::read_to_string(&path)?, &module));
-            }
+    for file in walkdir::WalkDir::new(source) {
+        let path = file?.into_path();
+        if path.extension().is_some_and(|extension| extension == "rs") {
+            let module = module(path.strip_prefix(source).unwrap_or(&path));
+            tests.extend(tests_in(&fs::read_to_string(&path)?, &module));
         }
     }
     Ok(tests)

@@ -541,12 +541,5 @@ pub fn commit_at_start(stored: u64, earlier_change: u64) -> u64 {
     stored.max(earlier_change)
 }
 
-// Names of version 0.1.0.
-#[doc(no_inline)]
-pub use self::{
-    CampaignCheck as CampaignQuestion, CommitCheck as CommitQuestion, LeaseCheck as LeaseQuestion,
-    NonVoterProgress as Outsider, TermCheck as TermQuestion,
-};
-
 #[cfg(test)]
 mod tests;

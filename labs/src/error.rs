@@ -117,6 +117,13 @@ pub enum Error {
     Pattern(#[from] regex_lite::Error),
 }
 
+impl From<walkdir::Error> for Error {
+    fn from(error: walkdir::Error) -> Self {
+        let (path, text) = (error.path().map(PathBuf::from).unwrap_or_default(), error.to_string());
+        Self::Io { path, source: error.into_io_error().unwrap_or_else(|| io::Error::other(text)) }
+    }
+}
+
 impl Error {
     /// For `map_err`: adds the path to an I/O error, unless that wraps an error of this crate.
     pub fn at(path: &Path) -> impl FnOnce(io::Error) -> Self + use<> {

@@ -1,9 +1,10 @@
 //! Puts the course's own tests and tester into a copy of a submission.
 
 use std::fs;
-use std::path::Path;
+use std::path::{MAIN_SEPARATOR, Path};
 
 use tempfile::TempDir;
+use walkdir::{DirEntry, WalkDir};
 
 use crate::error::{Error, Result};
 use crate::lab::{Course, Lab, STORE_TESTS, is_of_tester};
@@ -31,34 +32,32 @@ impl CopyOfLab {
         let temporary = std::env::temp_dir();
         let folder = TempDir::with_prefix("raft-sim-").map_err(Error::at(&temporary))?;
         let is_test = |file: &str| file.ends_with("_test.go");
-        copy(&submission.root, folder.path(), "", &|file| !is_test(file))?;
+        copy(&submission.root, folder.path(), &|file| !is_test(file))?;
         let is_of_course = |file: &str| match handout.course {
             Course::Mit | Course::Mit2025 => is_of_tester(file),
             Course::TinyKv => is_test(file) || file.starts_with(STORE_TESTS),
         };
         let from = handout.root.join(handout.sibling(""));
-        copy(&from, &folder.path().join(submission.sibling("")), "", &is_of_course)?;
+        copy(&from, &folder.path().join(submission.sibling("")), &is_of_course)?;
         Ok(Self { lab: Lab::find(&folder.path().join(&submission.package))?, _folder: folder })
     }
 }
 
-/// Copies the wanted files below `folder`, which is empty or ends with `/`. It follows no link.
-fn copy(from: &Path, to: &Path, folder: &str, is_wanted: &dyn Fn(&str) -> bool) -> Result<()> {
-    let (source, target) = (from.join(folder), to.join(folder));
-    for entry in fs::read_dir(&source).map_err(Error::at(&source))?.flatten() {
-        let name = entry.file_name();
-        let Some(name) = name.to_str().filter(|name| !name.starts_with('.')) else { continue };
-        let (path, file) = (entry.path(), format!("{folder}{name}"));
-        let metadata = entry.metadata().map_err(Error::at(&path))?;
-        let is_needed = name.ends_with(".go") || metadata.len() <= COPIED_BYTES_MAX;
-        if metadata.is_dir() {
-            copy(from, to, &format!("{file}/"), is_wanted)?;
-        } else if metadata.is_file() && is_needed && is_wanted(&file) {
+/// Copies the wanted files below `from`. It follows no link.
+fn copy(from: &Path, to: &Path, is_wanted: &dyn Fn(&str) -> bool) -> Result<()> {
+    let is_shown =
+        |entry: &DirEntry| entry.file_name().to_str().is_some_and(|it| !it.starts_with('.'));
+    for entry in WalkDir::new(from).min_depth(1).into_iter().filter_entry(is_shown) {
+        let entry = entry?;
+        let (path, metadata) = (entry.path(), entry.metadata()?);
+        let file =
+            path.strip_prefix(from).unwrap_or(path).to_string_lossy().replace(MAIN_SEPARATOR, "/");
+        let is_needed = file.ends_with(".go") || metadata.len() <= COPIED_BYTES_MAX;
+        if metadata.is_file() && is_needed && is_wanted(&file) {
             // `fs::copy` would keep a file read-only, and the course's could not replace it.
-            let bytes = fs::read(&path).map_err(Error::at(&path))?;
-            let written =
-                fs::create_dir_all(&target).and_then(|()| fs::write(target.join(name), bytes));
-            written.map_err(Error::at(&target))?;
+            let (bytes, target) = (fs::read(path).map_err(Error::at(path))?, to.join(file));
+            let folder = fs::create_dir_all(target.parent().unwrap_or(to));
+            folder.and_then(|()| fs::write(&target, bytes)).map_err(Error::at(&target))?;
         }
     }
     Ok(())

@@ -219,15 +219,8 @@ impl Lab {
 /// Reads a source file, without a byte order mark and with Unix line ends.
 pub(crate) fn read_source(path: &Path) -> Result<String> {
     let bytes = fs::read(path).map_err(Error::at(path))?;
-    // PowerShell's `>` writes UTF-16.
-    let text = match bytes.strip_prefix(b"\xff\xfe") {
-        Some(wide) => {
-            let units = wide.as_chunks().0.iter().map(|pair| u16::from_le_bytes(*pair));
-            String::from_utf16_lossy(&units.collect::<Vec<_>>())
-        }
-        None => String::from_utf8_lossy(&bytes).into_owned(),
-    };
-    Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+    // The byte-order mark decides, because PowerShell's `>` writes UTF-16.
+    Ok(encoding_rs::UTF_8.decode(&bytes).0.replace("\r\n", "\n"))
 }
 
 /// Go compares the paths of an overlay as text, so links must be resolved.

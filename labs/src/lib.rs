@@ -4,7 +4,6 @@
 //! and edited files in a temporary folder, so the student's files never change.
 
 mod child;
-mod compat;
 mod daemon;
 mod error;
 mod fields;

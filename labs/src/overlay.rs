@@ -40,10 +40,16 @@ impl Overlay {
     /// The folder cannot be made, or the lab cannot be read.
     pub fn new(lab: &Lab) -> Result<Self> {
         let folder = TempDir::with_prefix("raft-sim-").map_err(Error::at(&std::env::temp_dir()))?;
-        let (files, go_sources, programs, service) = Default::default();
         let parser = Mutex::new(Parser::new(&lab.root, folder.path()));
-        let mut overlay =
-            Self { lab: lab.clone(), parser, folder, programs, files, go_sources, service };
+        let mut overlay = Self {
+            lab: lab.clone(),
+            parser,
+            folder,
+            programs: OnceLock::new(),
+            files: BTreeMap::new(),
+            go_sources: BTreeMap::new(),
+            service: None,
+        };
         if !lab.root.join("go.mod").is_file() {
             // Go compiles code outside of a module as this version, too.
             overlay.put("go.mod", format!("module {}\n\ngo 1.21\n", lab.module));

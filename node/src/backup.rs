@@ -7,7 +7,7 @@ use prost::Message;
 use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::{KeyValue, RaftSnapshotData};
 use raft_core::{EntryId, RaftLog};
-use raft_kv::{Crc32, Engines, MemEngine, PeerStorage, Record, StoreRules, key_layout};
+use raft_kv::{Engines, MemEngine, PeerStorage, Record, StoreRules, key_layout};
 
 use crate::bootstrap::REGION;
 use crate::error::{Error, Result};
@@ -46,7 +46,7 @@ pub(crate) fn encode(records: Vec<Record>, origin: &Origin) -> Vec<u8> {
     let mut file = MAGIC.to_vec();
     RaftSnapshotData { data: data.collect(), ..Default::default() }.encode_raw(&mut file);
     origin.encode_raw(&mut file);
-    file.extend(Crc32::of(&file).to_be_bytes());
+    file.extend(crc32fast::hash(&file).to_be_bytes());
     file
 }
 
@@ -57,7 +57,7 @@ pub(crate) fn decode(file: &[u8]) -> Result<(Vec<Record>, Origin)> {
         ));
     }
     let content =
-        file.split_last_chunk().filter(|(rest, sum)| Crc32::of(rest).to_be_bytes() == **sum);
+        file.split_last_chunk().filter(|(rest, sum)| crc32fast::hash(rest).to_be_bytes() == **sum);
     let body = content.and_then(|(rest, _)| rest.strip_prefix(MAGIC));
     let parts = body.and_then(|it| RaftSnapshotData::decode(it).ok().zip(Origin::decode(it).ok()));
     let (data, origin) = parts

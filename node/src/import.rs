@@ -50,17 +50,16 @@ pub struct Import<C> {
 impl<C: Command> Import<C> {
     /// A member with an empty state and log.
     pub fn new(id: u64, voters: Vec<u64>) -> Self {
-        let (addresses, disk_ids, hard_state, state, applied, log) = Default::default();
         Self {
             id,
             first_members: voters.len(),
             voters,
-            addresses,
-            disk_ids,
-            hard_state,
-            state,
-            applied,
-            log,
+            addresses: BTreeMap::new(),
+            disk_ids: BTreeMap::new(),
+            hard_state: HardState::default(),
+            state: Vec::new(),
+            applied: EntryId::default(),
+            log: Vec::new(),
         }
     }
 

@@ -21,7 +21,6 @@ pub use crate::invariants::row::{
 pub use crate::judge::late_moment::{
     is_late_moment, moment_after, shrink_to_moment, watch_to_moment,
 };
-pub use crate::linearizability::read::load_history_with_warning;
 pub use crate::log_import::doubts::{
     doubts_about, is_arrival_assumed, lines_understood, log_lines_of,
 };
@@ -44,7 +43,7 @@ pub use crate::recording::clients::{
 };
 pub use crate::recording::coverage::{Coverage, Met, coverage_of};
 pub use crate::recording::facts::{
-    Panic, expect_only_elections, origin_line, package_of, panic_in, stage_of, stall_in,
+    Panic, expect_only_elections, package_of, panic_in, stage_of, stall_in,
 };
 pub use crate::recording::harm::{
     is_about_stall, is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,
@@ -65,10 +64,7 @@ pub use crate::recording::wording::coverage::caution_on;
 pub use crate::recording::wording::facts::{QuotedFact, quoted_facts};
 pub use crate::recording::wording::stall::{Explanation, quoted_action};
 pub use crate::recording::write::first_line_opening_at;
-pub use crate::recording::wrong_message::{
-    MessageRule, WrongMessage, stage_of_broken_task, wrong_message_behind,
-    wrong_message_behind_stall,
-};
+pub use crate::recording::wrong_message::{MessageRule, WrongMessage, stage_of_broken_task};
 pub use crate::scenario::LATEST_SCENARIO_VERSION;
 use crate::scenario::Scenario;
 pub use crate::timeline::gesture::{apply_gesture, gesture_around};
@@ -102,6 +98,7 @@ pub mod verdict {
     pub use crate::checker::verdict::gap::Gap;
     pub use crate::checker::verdict::regions::region_to_show;
     pub use crate::checker::verdict::scenarios::{Asked, Searched};
+    pub use crate::checker::verdict::stored_keys::unit_test_named;
     pub use crate::checker::verdict::test_run::{TestFacts, TestResult};
     pub use crate::checker::verdict::{Colour, Evidence, Failure, Presentation, Verdict};
 

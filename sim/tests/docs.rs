@@ -6,8 +6,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use raft_sim::lesson::{Check, Lesson, Question, Step};
-use raft_sim::linearizability::{Verdict, check, load_history};
+use raft_sim::linearizability::{Verdict, check, read_history};
+use raft_sim::sharing::lesson::{Check, Lesson, Question, Step};
 use raft_sim::{FaultClass, Scenario, Settings, SharedRun};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -68,8 +68,7 @@ fn every_history_in_the_docs_is_linearizable() {
     let histories = ["json", "clojure", "log"].map(|language| blocks(&page, language)).concat();
     assert_eq!(histories.len(), 4);
     for text in histories {
-        let history =
-            load_history(text.as_bytes()).unwrap_or_else(|error| panic!("{error}: {text}"));
+        let history = read_history(text.lines()).unwrap_or_else(|error| panic!("{error}: {text}"));
         assert!(matches!(check(&history), Verdict::Linearizable { .. }), "{text}");
         assert!(history.operations().len() >= 2);
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use raft_sim::bugs::MinimalScenario;
 use raft_sim::judge::judge_with_named_bug;
-use raft_sim::lesson::Check;
+use raft_sim::sharing::lesson::Check;
 use raft_sim::timeline::{MarkKind, Timeline};
 use raft_sim::{Command, Invariant, Scenario, ScenarioError, World};
 

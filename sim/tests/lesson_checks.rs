@@ -1,7 +1,7 @@
 //! The conditions that a lesson can check, on typical runs.
 
 use raft_sim::bugs::MinimalScenario;
-use raft_sim::lesson::{Check, On, PeerRole, RequestState, Sending};
+use raft_sim::sharing::lesson::{Check, On, PeerRole, RequestState, Sending};
 use raft_sim::{
     Command, LinkFault, Links, MemberChange, Op, Role, Scenario, Settings, SharedRun, World,
 };

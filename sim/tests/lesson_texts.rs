@@ -1,6 +1,6 @@
 //! A lesson holds its texts in several languages.
 
-use raft_sim::lesson::Lesson;
+use raft_sim::sharing::lesson::Lesson;
 use raft_sim::{Moment, Quantity, SharedRun};
 
 const LESSON: &str = r#"{
@@ -81,16 +81,19 @@ fn the_second_beat_of_a_step_has_translations_too() {
 fn a_step_past_a_limit_is_refused_with_the_name_of_the_field() {
     let long = "a".repeat(121);
     let cases = [
-        (format!(r#""chapter": "{long}""#), Quantity::Chapter.name()),
-        (format!(r#""act": "{long}""#), Quantity::Act.name()),
-        (format!(r#""paper": "{long}""#), Quantity::SourceOfStep.name()),
-        (r#""words": [""]"#.into(), Quantity::Word.name()),
-        (format!(r#""words": {:?}"#, ["a"; 13]), "12"),
-        (r#""reveal": { "text": "" }"#.into(), Quantity::TextOfStep.name()),
-        (r#""reveal": { "text": "a", "commands": [{ "crash": { "peer": 4 } }] }"#.into(), "peer 4"),
+        (format!(r#""chapter": "{long}""#), Quantity::Chapter.to_string()),
+        (format!(r#""act": "{long}""#), Quantity::Act.to_string()),
+        (format!(r#""paper": "{long}""#), Quantity::SourceOfStep.to_string()),
+        (r#""words": [""]"#.into(), Quantity::Word.to_string()),
+        (format!(r#""words": {:?}"#, ["a"; 13]), "12".into()),
+        (r#""reveal": { "text": "" }"#.into(), Quantity::TextOfStep.to_string()),
+        (
+            r#""reveal": { "text": "a", "commands": [{ "crash": { "peer": 4 } }] }"#.into(),
+            "peer 4".into(),
+        ),
     ];
     for (fields, name) in cases {
         let error = with_fields(&fields).unwrap_err();
-        assert!(error.contains(name), "{fields}: {error}");
+        assert!(error.contains(&name), "{fields}: {error}");
     }
 }

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use proptest::prelude::*;
-use raft_sim::lesson::{
+use raft_sim::sharing::lesson::{
     Check, Highlight, Lesson, LessonTexts, On, Question, SolutionCommand, Speed, Step,
 };
 use raft_sim::{
@@ -103,10 +103,10 @@ fn a_link_is_read_alone_and_behind_an_address() {
     ] {
         assert_eq!(SharedRun::from_link(&text).as_ref(), Ok(&shared));
     }
-    assert_eq!(SharedRun::from_file(link.as_bytes()), Ok(shared.clone()));
-    assert_eq!(SharedRun::from_file(shared.to_json().as_bytes()), Ok(shared));
+    assert_eq!(SharedRun::from_file(&link), Ok(shared.clone()));
+    assert_eq!(SharedRun::from_file(&shared.to_json()), Ok(shared));
     let scenario = serde_json::to_string(&Scenario::new(7)).unwrap();
-    let alone = SharedRun::from_file(format!("\u{feff}{scenario}\n").as_bytes());
+    let alone = SharedRun::from_file(&format!("{scenario}\n"));
     assert_eq!(alone, Ok(SharedRun::from(Scenario::new(7))));
 }
 
@@ -190,7 +190,7 @@ fn a_link_that_inflates_to_too_much_is_refused_quickly() {
     assert_eq!(SharedRun::from_link(&bomb), Err(LinkError::Bomb));
     let huge = deflated(&miniz_oxide::deflate::compress_to_vec(&vec![0; 64 << 20], 9)[..6_000]);
     assert_eq!(SharedRun::from_link(&huge), Err(LinkError::Bomb));
-    let file = vec![b' '; (1 << 20) + 1];
+    let file = " ".repeat((1 << 20) + 1);
     assert!(matches!(SharedRun::from_file(&file), Err(LinkError::TooLong { .. })));
     assert!(start.elapsed() < Duration::from_secs(20), "{:?}", start.elapsed());
 }
@@ -208,7 +208,7 @@ fn a_run_too_long_for_a_link_fits_into_a_file() {
     shared.scenario.commands =
         (0..100).map(|n| TimedCommand { at_us: n, command: put() }).collect();
     assert!(matches!(shared.to_link(), Err(LinkError::TooLong { what: "the link", .. })));
-    assert_eq!(SharedRun::from_file(shared.to_json().as_bytes()), Ok(shared));
+    assert_eq!(SharedRun::from_file(&shared.to_json()), Ok(shared));
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn a_run_that_could_not_be_opened_is_not_shared() {
     let at = |at_us| SharedRun { moment: Some(Moment { events: 9, at_us }), ..typical() };
     let later = at(64 * DAY_US);
     assert_eq!(SharedRun::from_link(&later.to_link().unwrap()), Ok(later.clone()));
-    assert_eq!(SharedRun::from_file(later.to_file().unwrap().as_bytes()), Ok(later));
+    assert_eq!(SharedRun::from_file(&later.to_file().unwrap()), Ok(later));
     let never = at(u64::MAX);
     assert!(matches!(never.to_link(), Err(LinkError::Scenario(_))));
     assert!(matches!(never.to_file(), Err(LinkError::Scenario(_))));
@@ -251,7 +251,7 @@ fn views_moments_and_scenes_are_bounded() {
     bounded(Quantity::NumberOfViews, &many);
     bounded(Quantity::TextOfStep, &|s| step(s, &|step| step.text.clear()));
     let turned = |s: &mut SharedRun| s.scene.as_mut().unwrap().title = "a\u{202e}b".into();
-    assert_eq!(refused(&turned), ScenarioError::NoPlainText(Quantity::Title.name()));
+    assert_eq!(refused(&turned), ScenarioError::NoPlainText(Quantity::Title));
     bounded(Quantity::NumberOfSteps, &|s| s.scene.as_mut().unwrap().steps.clear());
     let right = |step: &mut Step| step.question.as_mut().unwrap().right = 2;
     bounded(Quantity::RightAnswer, &|s| step(s, &right));
@@ -323,7 +323,7 @@ proptest! {
     fn any_text_is_read_or_refused(text in ".{0,300}", bytes: Vec<u8>) {
         let _ = SharedRun::from_link(&text);
         let _ = SharedRun::from_link(&format!("1{text}"));
-        let _ = SharedRun::from_file(&bytes);
+        let _ = SharedRun::from_file(&String::from_utf8_lossy(&bytes));
         let _ = SharedRun::from_link(&made_of(&bytes));
         let _ = SharedRun::from_link(&deflated(&bytes));
     }

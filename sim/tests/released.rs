@@ -109,7 +109,7 @@ fn every_link_opens_with_all_that_it_holds_and_runs() {
 fn every_run_and_scenario_opens_from_its_file() {
     for (path, text) in samples(".json") {
         let written: Value = serde_json::from_str(&text).unwrap();
-        let shared = match SharedRun::from_file(text.as_bytes()) {
+        let shared = match SharedRun::from_file(&text) {
             Ok(shared) => serde_json::to_value(shared).unwrap(),
             // Skip files that only the tests of the page use.
             Err(_) if written.get("scenario").or(written.get("seed")).is_none() => continue,
@@ -326,7 +326,7 @@ fn solve(shared: &SharedRun) -> usize {
 
 #[test]
 fn the_solutions_of_a_lesson_solve_its_tasks() {
-    let from_file = |name| SharedRun::from_file(sample_0_2_0(name).as_bytes()).unwrap();
+    let from_file = |name| SharedRun::from_file(&sample_0_2_0(name)).unwrap();
     let written = SharedRun::from_link(&sample_0_2_0("task.link")).unwrap();
     assert_eq!(written, from_file("task.lesson.json"));
     assert_eq!([solve(&written), solve(&from_file("late-vote.lesson.json"))], [1, 3]);

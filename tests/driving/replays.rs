@@ -141,8 +141,12 @@ impl History {
 
     /// The disk of a peer that has stored its members up to `stored`.
     fn disk(&self, driver: Driver, stored: u64, commit: u64) -> Disk {
-        let (entries_read, snapshots_read) = Default::default();
-        let mut disk = Disk { log: MemStorage::new(), driver, entries_read, snapshots_read };
+        let mut disk = Disk {
+            log: MemStorage::new(),
+            driver,
+            entries_read: Cell::new(0),
+            snapshots_read: Cell::new(0),
+        };
         disk.store(0, self.at(0).clone());
         disk.log.append(&self.entries).unwrap();
         disk.log.set_hard_state(HardState { term: 1, vote: 0, commit });

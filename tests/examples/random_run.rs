@@ -53,9 +53,16 @@ struct Run<E> {
 
 /// After the faults, each peer must reply to a read with a write that began after them.
 pub(crate) fn run<E: Example>(seed: u64, mistake: Option<Mistake>) -> Result<(), Violation> {
-    let (peers, network, history, leaders) = Default::default();
     let rng = Rng::new(seed);
-    let mut run = Run::<E> { rng, mistake, now: 0, peers, network, history, leaders };
+    let mut run = Run::<E> {
+        rng,
+        mistake,
+        now: 0,
+        peers: BTreeMap::new(),
+        network: Vec::new(),
+        history: String::new(),
+        leaders: BTreeMap::new(),
+    };
     FOUNDERS.into_iter().try_for_each(|id| run.start(id, MemStorage::with_voters(FOUNDERS)))?;
     run.start(NEW_PEER, E::storage_of_new_peer())?;
     (0..TICKS_WITH_FAULTS).try_for_each(|_| run.tick())?;

@@ -57,13 +57,13 @@ pub(crate) fn replace_once(file: &Path, old: &str, new: &str) {
 
 /// Copies all but the mistakes, and replaces files that `to` has already.
 fn copy_folder(from: &Path, to: &Path) {
-    fs::create_dir_all(to).expect("the folder is writable");
-    for entry in fs::read_dir(from).expect("the lab is readable").flatten() {
-        let target = to.join(entry.file_name());
-        if entry.path().is_file() {
+    let entries = walkdir::WalkDir::new(from).into_iter();
+    for entry in entries.filter_entry(|it| it.file_name() != "mistakes").flatten() {
+        let target = to.join(entry.path().strip_prefix(from).expect("it is inside"));
+        if entry.file_type().is_dir() {
+            fs::create_dir_all(target).expect("the folder is writable");
+        } else {
             fs::copy(entry.path(), target).expect("the file is copied");
-        } else if entry.file_name() != "mistakes" {
-            copy_folder(&entry.path(), &target);
         }
     }
 }

@@ -75,8 +75,9 @@ impl Student {
 }
 
 fn files_in(path: &Path) -> BTreeMap<PathBuf, String> {
-    match fs::read_dir(path) {
-        Ok(entries) => entries.flat_map(|entry| files_in(&entry.unwrap().path())).collect(),
-        Err(_) => [(path.to_owned(), fs::read_to_string(path).unwrap())].into(),
-    }
+    let paths = walkdir::WalkDir::new(path).into_iter().map(|entry| entry.unwrap().into_path());
+    paths
+        .filter(|it| it.is_file())
+        .map(|it| (it.clone(), fs::read_to_string(it).unwrap()))
+        .collect()
 }

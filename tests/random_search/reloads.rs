@@ -96,17 +96,16 @@ impl Run {
     fn new(seed: u64, loading: Loading) -> Self {
         let mut rng = Rng::new(seed);
         let founders = Vec::from_iter(1..=rng.pick(&[1, 1, 2, 3]).unwrap());
-        let (peers, network, leaders, history, added, first_changes) = Default::default();
         Self {
             rng,
             loading,
             founders,
-            peers,
-            network,
-            leaders,
-            history,
-            added,
-            first_changes,
+            peers: BTreeMap::new(),
+            network: Network::default(),
+            leaders: BTreeMap::new(),
+            history: BTreeMap::new(),
+            added: BTreeSet::new(),
+            first_changes: BTreeMap::new(),
             has_wrong_first_members: false,
         }
     }

@@ -135,23 +135,12 @@ source = \"registry\"
 
     /// All source files of the repository.
     pub(crate) fn sources() -> Vec<PathBuf> {
-        let mut found = Vec::new();
-        add_sources(&root().unwrap(), &mut found);
-        found
-    }
-
-    fn add_sources(folder: &Path, found: &mut Vec<PathBuf>) {
-        let endings = [".rs", ".css", ".js", ".mjs", ".proto", ".go"];
+        let endings = ["rs", "css", "js", "mjs", "proto", "go"];
         let skipped = ["node_modules", "target", "dist", ".git"];
-        for entry in fs::read_dir(folder).unwrap() {
-            let path = entry.unwrap().path();
-            let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            if path.is_dir() && !skipped.contains(&name.as_str()) {
-                add_sources(&path, found);
-            } else if endings.iter().any(|end| name.ends_with(end)) {
-                found.push(path);
-            }
-        }
+        let entries = walkdir::WalkDir::new(root().unwrap()).min_depth(1).into_iter();
+        let entries = entries.filter_entry(|it| skipped.iter().all(|name| it.file_name() != *name));
+        let paths = entries.map(|entry| entry.unwrap().into_path());
+        paths.filter(|it| endings.iter().any(|end| it.extension() == Some(end.as_ref()))).collect()
     }
 
     /// A longer file should be split.

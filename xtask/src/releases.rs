@@ -35,7 +35,8 @@ pub(crate) fn why_missing(project: &Project) -> Option<String> {
     let mut git = sh::command("git", &project.root);
     let is_whole = sh::read(git.args(["rev-parse", "--is-shallow-repository"]))
         .is_ok_and(|answer| answer == "false");
-    (!is_whole).then(|| "the releases are not in the git history: run `git fetch --unshallow`".into())
+    (!is_whole)
+        .then(|| "the releases are not in the git history: run `git fetch --unshallow`".into())
 }
 
 /// Runs the comparison with these arguments.

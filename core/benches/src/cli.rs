@@ -6,30 +6,24 @@ use std::process::Command;
 use std::time::Instant;
 
 use anyhow::{Context as _, Result, bail};
+use clap::Parser;
 use raft_bench::rows::{self, Effort, Row};
 use raft_bench::work;
 
-const HELP: &str = "\
-Usage: cargo xtask bench [options]
-
-  --json       one JSON object a row
-  --quick      a tenth of the work, for a first look
-  --prost      raft-rs with the codec prost, as the core has it (through `cargo xtask bench`)
-  --wasm FILE  compare the pump as wasm with native code instead (`cargo xtask bench --wasm`
-               builds the file)
-";
-
+/// `cargo xtask help` describes the options. xtask builds the file for `--wasm`.
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask bench")]
 struct Options {
+    #[arg(long)]
     json: bool,
+    #[arg(long)]
     quick: bool,
+    #[arg(long)]
     wasm: Option<PathBuf>,
 }
 
 pub(crate) fn run() -> Result<()> {
-    let Some(options) = parse(std::env::args().skip(1))? else {
-        print!("{HELP}");
-        return Ok(());
-    };
+    let options = Options::parse();
     if let Some(file) = &options.wasm {
         return tell(&options, &wasm(file)?);
     }
@@ -45,20 +39,6 @@ pub(crate) fn run() -> Result<()> {
         }
     });
     result
-}
-
-fn parse(mut args: impl Iterator<Item = String>) -> Result<Option<Options>> {
-    let mut options = Options { json: false, quick: false, wasm: None };
-    while let Some(arg) = args.next() {
-        match arg.as_str() {
-            "--json" => options.json = true,
-            "--quick" => options.quick = true,
-            "--wasm" => options.wasm = Some(args.next().context("--wasm needs a file")?.into()),
-            "--help" | "-h" => return Ok(None),
-            other => bail!("no option `{other}`\n\n{HELP}"),
-        }
-    }
-    Ok(Some(options))
 }
 
 fn tell(options: &Options, row: &Row) -> Result<()> {

@@ -9,7 +9,6 @@ use raft_core::proto::raft_serverpb::{SnapshotAck, SnapshotChunk, SnapshotProgre
 
 use super::WINDOW;
 use super::stream::{Encoder, RecordBatch};
-use crate::checksum::Crc32;
 use crate::engine::ViewId;
 
 /// The sender resends its chunks after `RESEND_TIMEOUTS` election time-outs without progress. It
@@ -33,7 +32,7 @@ pub(crate) struct Sender {
     /// The chunks that are not yet acknowledged. The first one has the number `acknowledged`.
     window: VecDeque<SnapshotChunk>,
     acknowledged: u64,
-    total: Crc32,
+    total: crc32fast::Hasher,
     made_last: bool,
     silent_ticks: u32,
     tries: u32,
@@ -68,7 +67,7 @@ impl Sender {
             stream: Encoder::default(),
             window: VecDeque::new(),
             acknowledged: 0,
-            total: Crc32::default(),
+            total: crc32fast::Hasher::new(),
             made_last: false,
             silent_ticks: 0,
             tries: 0,
@@ -103,8 +102,8 @@ impl Sender {
             index: self.id.index,
             term: self.id.term,
             number: self.acknowledged + self.window.len() as u64,
-            checksum: Crc32::of(&data),
-            total_checksum: if last { self.total.value() } else { 0 },
+            checksum: crc32fast::hash(&data),
+            total_checksum: if last { self.total.clone().finalize() } else { 0 },
             data,
             last,
             acknowledged: 0,

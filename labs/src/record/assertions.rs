@@ -44,7 +44,7 @@ fn mark_function(function: Function<'_>, edits: &mut Edits) {
     };
     let mut values = vec![owner.as_deref().unwrap_or("nil")];
     values.extend(function.parameters().iter().filter_map(Parameter::name));
-    let (name, values) = (name.replace("recStep", "Step"), values.join(", "));
+    let values = values.join(", ");
     let call = format!("if recIsUnitTest {{ defer recEnter(\"{name}\", {values})() }}");
     edits.begin(function.body, &call);
 }

@@ -26,6 +26,7 @@ use std::time::{Duration, Instant};
 
 use regex_lite::Regex;
 use tempfile::TempDir;
+use walkdir::WalkDir;
 
 use self::output::Output;
 use crate::daemon::{self, Daemon};
@@ -155,9 +156,8 @@ impl Recorder {
     ///
     /// # Errors
     /// Go is missing, the lab does not compile, or no test matches.
-    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
-    pub fn build(lab: &Lab, options: TestOptions) -> Result<Self> {
-        Self::build_for(lab, None, Clock::Real, &options)
+    pub fn build(lab: &Lab, options: &TestOptions) -> Result<Self> {
+        Self::build_for(lab, None, Clock::Real, options)
     }
 
     /// As [`build`](Self::build), for either clock, and for the tests of a service if one is
@@ -408,8 +408,7 @@ impl Recorder {
         let (is_skipped, is_interrupted) =
             (printed.is_skipped, is_interrupted && !printed.has_race);
         let root = format!("{}/", self.overlay.lab().root.display()).replace('\\', "/");
-        // `recStep` is our name for the `Step` of a TinyKV student.
-        let failure = failure.map(|text| text.replace(&root, "").replace(".recStep", ".Step"));
+        let failure = failure.map(|text| text.replace(&root, ""));
         let mut all = lines::finish_file(&raw, loss, &test.name, failure.as_deref())?.into_iter();
         let (recording, other_regions) = (all.next(), all.collect());
         Ok(TestRun {
@@ -477,18 +476,18 @@ fn link_program(program: &Path, link: PathBuf) -> io::Result<()> {
 }
 
 fn copy_data_files(from: &Path, to: &Path) -> Result<()> {
-    fs::create_dir_all(to).map_err(Error::at(to))?;
-    for entry in fs::read_dir(from).map_err(Error::at(from))?.flatten() {
-        let (path, copy) = (entry.path(), to.join(entry.file_name()));
-        let metadata = entry.metadata().map_err(Error::at(&path))?;
+    for entry in WalkDir::new(from).into_iter().filter_entry(|it| it.file_name() != ".git") {
+        let entry = entry?;
+        let (path, metadata) = (entry.path(), entry.metadata()?);
+        let copy = to.join(path.strip_prefix(from).unwrap_or(path));
         let ending = path.extension().unwrap_or_default();
         let is_data = ["go", "jsonl", "log"].iter().all(|other| ending != *other);
-        if metadata.is_dir() && entry.file_name() != ".git" {
-            copy_data_files(&path, &copy)?;
+        if metadata.is_dir() {
+            fs::create_dir_all(&copy).map_err(Error::at(&copy))?;
         } else if metadata.is_file() && is_data && metadata.len() <= COPIED_BYTES_MAX {
             // `copy` does not say which of its two files has failed.
-            fs::File::open(&path).map_err(Error::at(&path))?;
-            fs::copy(&path, &copy).map_err(Error::at(&copy))?;
+            fs::File::open(path).map_err(Error::at(path))?;
+            fs::copy(path, &copy).map_err(Error::at(&copy))?;
         }
     }
     Ok(())

@@ -11,7 +11,8 @@ use crate::tinykv_reader;
 const HOOKS: &str = include_str!("../../go/recorder/tinykv/hooks.go");
 const STORE: &str = include_str!("../../go/recorder/tinykv/store.go");
 
-const RAFT_HOOKS: [Hook; 9] = [
+const RAFT_HOOKS: [Hook; 10] = [
+    hook("Raft", "Step", &[], "defer recCall($0, &$1)()"),
     hook("Raft", "addNode|removeNode", &[], "defer recChangeMembers($0)()"),
     hook("Raft", "tick|readMessages", &[], "defer recCall($0, nil)()"),
     // Some tests call these handlers without `Step`.

@@ -7,11 +7,13 @@
 //! | `partial` | work in progress. A copy leaves it by a rename, once it has proved that it runs |
 
 use std::env::{self, consts};
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
+use walkdir::WalkDir;
 
 use super::{command_of, go_mod, require_known};
 use crate::error::{Error, Result};
@@ -120,23 +122,31 @@ fn known_version(root: &Path) -> Result<String> {
 
 /// Copies a file or a folder without its tests. It follows links, of which Debian's Go consists.
 fn copy_part(from: &Path, to: &Path, has_programs: bool) -> Result<()> {
-    let metadata = match fs::metadata(from) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
-        metadata => metadata.map_err(Error::at(from))?,
-    };
-    if metadata.is_file() {
-        let mut original = File::open(from).map_err(Error::at(from))?;
-        let copied =
-            create(to, has_programs).and_then(|mut copy| io::copy(&mut original, &mut copy));
-        return copied.map(drop).map_err(Error::at(to));
-    }
-    fs::create_dir(to).map_err(Error::at(to))?;
-    for entry in fs::read_dir(from).map_err(Error::at(from))? {
-        let name = entry.map_err(Error::at(from))?.file_name();
+    let is_test = |name: &OsStr| name == "testdata" || name.to_string_lossy().ends_with("_test.go");
+    let entries = WalkDir::new(from).follow_links(true).into_iter();
+    for entry in entries.filter_entry(|entry| !is_test(entry.file_name())) {
+        let entry = match entry {
+            Err(error)
+                if error.io_error().is_some_and(|it| it.kind() == io::ErrorKind::NotFound) =>
+            {
+                continue;
+            }
+            entry => entry?,
+        };
+        let (path, mut copy) = (entry.path(), to.to_owned());
+        copy.extend(path.strip_prefix(from).unwrap_or(path));
         // A module's archive can hold no other `go.mod` than its own.
-        let own_name = if name == "_go.mod" { "go.mod".into() } else { name.clone() };
-        if name != "testdata" && !name.to_string_lossy().ends_with("_test.go") {
-            copy_part(&from.join(name), &to.join(own_name), has_programs)?;
+        if entry.file_name() == "_go.mod" {
+            copy.set_file_name("go.mod");
+        }
+        if entry.file_type().is_dir() {
+            fs::create_dir(&copy).map_err(Error::at(&copy))?;
+        } else {
+            let mut original = File::open(path).map_err(Error::at(path))?;
+            let created = create(&copy, has_programs);
+            created
+                .and_then(|mut it| io::copy(&mut original, &mut it))
+                .map_err(Error::at(&copy))?;
         }
     }
     Ok(())

@@ -29,18 +29,17 @@ impl Run {
         command.env("RAFT_SIM_SEED", seed.to_string()).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn().unwrap();
         let answers = BufReader::new(child.stdout.take().unwrap()).lines();
-        let (network, hello, up, events, error) = Default::default();
         let mut run = Self {
             child,
             answers,
             asked: 0,
             now_us: 0,
             steps: 0,
-            network,
-            hello,
-            up,
-            events,
-            error,
+            network: VecDeque::new(),
+            hello: Value::Null,
+            up: BTreeSet::new(),
+            events: Vec::new(),
+            error: String::new(),
         };
         run.hello = run.ask(json!({"do": "hello", "protocol": 1, "peers": 3, "seed": seed}));
         for peer in run.hello["peers"].as_array().unwrap().clone() {

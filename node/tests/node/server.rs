@@ -148,7 +148,11 @@ fn the_data_and_the_backup_of_each_format_open() {
         ("node.redb", include_bytes!("v2/node.redb"), ""),
         ("backup", include_bytes!("v2/backup"), "--restore \"$1/backup\""),
         ("node.redb", include_bytes!("../../../tests/samples/0.7.0/node.redb"), ""),
-        ("backup", include_bytes!("../../../tests/samples/0.7.0/node.backup"), "--restore \"$1/backup\""),
+        (
+            "backup",
+            include_bytes!("../../../tests/samples/0.7.0/node.backup"),
+            "--restore \"$1/backup\"",
+        ),
     ];
     for (name, bytes, args) in samples {
         let folder = tempfile::tempdir().unwrap();

@@ -37,8 +37,13 @@ impl Server {
             _ => serde_json::from_slice(&disk.snapshot()?.data)?,
         };
         let raft = RawNode::new(&Config { applied: snapshot.index, ..config }, disk)?;
-        let (waiting, reads) = Default::default();
-        let server = Self { raft, store, applied: snapshot.index, waiting, reads };
+        let server = Self {
+            raft,
+            store,
+            applied: snapshot.index,
+            waiting: BTreeMap::new(),
+            reads: Vec::new(),
+        };
         server.report_snapshot(out);
         server.report_log(snapshot.index, server.raft.store().all_entries(), out);
         server.report_state(out);

@@ -1,14 +1,14 @@
 //! Compresses files, because people forward the server's port over slow lines.
 
 use std::collections::BTreeMap;
+use std::io::Read as _;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
+use flate2::Compression;
+use flate2::read::GzEncoder;
 use hyper::header::{ACCEPT_ENCODING, HeaderMap};
-use miniz_oxide::deflate::compress_to_vec;
 
-/// RFC 1952: deflate, with no name, no time and no operating system.
-const HEADER: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 255];
 /// A longer file gets the quickest level, so that a local browser hardly waits.
 const LONG_BYTES: usize = 8 << 20;
 
@@ -38,9 +38,10 @@ impl Cache {
 }
 
 fn compress(content: &[u8]) -> Option<Bytes> {
-    let length = u32::try_from(content.len()).ok()?.to_le_bytes();
-    let deflated = compress_to_vec(content, if content.len() > LONG_BYTES { 1 } else { 6 });
-    let file = [&HEADER[..], &deflated, &crc32fast::hash(content).to_le_bytes(), &length].concat();
+    let level =
+        if content.len() > LONG_BYTES { Compression::fast() } else { Compression::default() };
+    let mut file = Vec::new();
+    GzEncoder::new(content, level).read_to_end(&mut file).ok()?;
     (file.len() < content.len()).then(|| file.into())
 }
 

@@ -23,11 +23,6 @@ use crate::world::variant::ClusterVariant;
 pub use self::minimal_scenarios::MinimalScenario;
 pub use self::table::ZOO;
 
-/// The bugs of version 0.1.0. [`ZOO`] has all.
-pub const ALL: [Bug; 57] = *ZOO.first_chunk().unwrap();
-/// The bugs of version 0.5.0. [`ZOO`] has all.
-pub const BUGS: [Bug; 90] = *ZOO.first_chunk().unwrap();
-
 /// A mistake that an implementation of Raft may have.
 #[derive(Clone, Copy, Debug)]
 pub struct Bug {

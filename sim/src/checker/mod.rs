@@ -22,7 +22,7 @@
 //!    vote in term 2, and restarts in term 2 without one. That is a *finding*. If a run fails without
 //!    one, `recording/stall` explains where its commands got stuck, and `go_test` reads the
 //!    tester's message. The *coverage* says which rules had the facts that they need.
-//! 6. **Decide.** [`verdict`] groups the failures of all runs by *cause*. Forty runs lose a vote and
+//! 6. **Decide.** `verdict` groups the failures of all runs by *cause*. Forty runs lose a vote and
 //!    two of them go on to elect two leaders: that is one cause, as harmful as its worst consequence.
 //!    Without any failure, it looks for *gaps*, such as an incomplete recording or a scenario that
 //!    never ran. Only runs without a gap pass.
@@ -30,5 +30,5 @@
 //!    the sentences of `recording/wording`. It saves a recording of each. `raft-sim play` and the
 //!    page take that file through steps 5 and 6 again, so they give the same verdict.
 
-pub(crate) mod driver;
+pub mod driver;
 pub(crate) mod verdict;

@@ -506,17 +506,8 @@ fn shard(text: &str) -> Result<(u64, u64), String> {
 }
 
 fn duration(text: &str) -> Result<Duration, String> {
-    let split = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
-    let (number, unit) = text.split_at(split);
-    let unit_ms = match unit {
-        "ms" => 1,
-        "" | "s" => 1_000,
-        "m" => 60_000,
-        "h" => 3_600_000,
-        _ => 0,
-    };
-    let time = number.parse::<u64>().ok().and_then(|number| number.checked_mul(unit_ms));
-    let time = time.filter(|&time_ms| time_ms > 0).map(Duration::from_millis);
+    let time = humantime::parse_duration(text).ok();
+    let time = time.filter(|time| (1..=u64::MAX.into()).contains(&time.as_millis()));
     time.ok_or_else(|| format!("expected a duration such as 500ms, 90s, 5m or 1h, found {text:?}"))
 }
 

@@ -1,8 +1,8 @@
 //! The command `compare`: compares a run with a second run in which one setting is changed.
 
-use raft_sim::comparison::{Comparison, Divergence, EventSummary, SettingChange};
 use raft_sim::internal::verdict::{self, of_judged};
 use raft_sim::judge::Verdict;
+use raft_sim::timeline::comparison::{Comparison, Divergence, EventSummary, SettingChange};
 use raft_sim::{EventKind, Reads, Scenario, ScenarioError, SharedRun, Timeline, World};
 use serde_json::{Value, json};
 

@@ -34,9 +34,15 @@ impl Excerpt {
     /// with the test's own log.
     pub(crate) fn new(cause: &Cause, recording: Option<&Recording>, failure: Option<&str>) -> Self {
         let (headline, failure) = (cause.headline().into(), failure.unwrap_or_default());
-        let (facts, quotes, background, advice, assertion) = Default::default();
-        let mut excerpt =
-            Self { cause: cause.clone(), headline, facts, quotes, background, advice, assertion };
+        let mut excerpt = Self {
+            cause: cause.clone(),
+            headline,
+            facts: Vec::new(),
+            quotes: Vec::new(),
+            background: Vec::new(),
+            advice: None,
+            assertion: None,
+        };
         if recording.and_then(|it| excerpt.add_explanation(it)).is_none() {
             excerpt.assertion = recording.and_then(failed_assertion);
             match cause.signature {

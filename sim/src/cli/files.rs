@@ -5,11 +5,10 @@ use std::io::{self, BufRead, BufReader, Cursor, Read as _};
 use std::path::Path;
 
 use raft_sim::bugs::Bug;
+use raft_sim::input::text::DecodedText;
 use raft_sim::internal::{is_late_moment, moment_after};
 use raft_sim::judge::RunConfig;
-use raft_sim::{
-    LINK_BYTES_MAX, LinkError, NemesisSettings, Scenario, SharedRun, looks_like_link, text,
-};
+use raft_sim::{LINK_BYTES_MAX, LinkError, NemesisSettings, Scenario, SharedRun, looks_like_link};
 
 use crate::args::{RunSelection, SeedOptions};
 use crate::formats::{Format, or_debug_log};
@@ -113,7 +112,7 @@ pub(crate) fn parse_stream<T>(
 }
 
 /// Only a pipe is read before it is known to be too large.
-fn read_bytes(file: impl BufRead, path: &Path, bytes_max: u64) -> Result<Vec<u8>, String> {
+fn decode(file: impl BufRead, path: &Path, bytes_max: u64) -> Result<DecodedText, String> {
     let (name, mut bytes) = (name(path), Vec::new());
     let (limit, unit) =
         if bytes_max < 1 << 20 { (bytes_max >> 10, "KiB") } else { (bytes_max >> 20, "MiB") };
@@ -123,30 +122,40 @@ fn read_bytes(file: impl BufRead, path: &Path, bytes_max: u64) -> Result<Vec<u8>
     };
     fits(path.metadata().map_or(0, |file| file.len()))?;
     let read = file.take(bytes_max + 1).read_to_end(&mut bytes);
-    fits(read.map_err(|error| format!("{name}: {error}"))? as u64).map(|()| bytes)
+    fits(read.map_err(|error| format!("{name}: {error}"))? as u64)?;
+    DecodedText::decode(&bytes).map_err(|error| format!("{name}: {error}"))
 }
 
 /// # Errors
-/// As [`parse_stream`], or the file is too large or no text.
+/// As [`parse_stream`], or the file is too large or does not even begin like text.
+pub(crate) fn parse_decoded<T>(
+    path: &Path,
+    own: &[Format],
+    bytes_max: u64,
+    parse: impl FnOnce(DecodedText) -> Result<T, String>,
+) -> Result<T, String> {
+    parse_stream(path, own, |file| parse(decode(file, path, bytes_max)?))
+}
+
+/// # Errors
+/// As [`parse_decoded`], or a character is invalid.
 pub(crate) fn parse_text<T>(
     path: &Path,
     own: Format,
     bytes_max: u64,
     parse: impl FnOnce(String) -> Result<T, String>,
 ) -> Result<T, String> {
-    parse_stream(path, &[own], |file| {
-        let text = text::decode(&read_bytes(file, path, bytes_max)?);
-        parse(text.map_err(|error| format!("{}: {error}", name(path)))?)
+    parse_decoded(path, &[own], bytes_max, |text| {
+        parse(text.exact().map_err(|error| format!("{}: {error}", name(path)))?)
     })
 }
 
 /// Reads a text in which a damaged byte affects only its own line.
 ///
 /// # Errors
-/// As [`parse_stream`], or the file is too large or does not even begin like text.
+/// As [`parse_decoded`].
 pub(crate) fn read_log(path: &Path, own: &[Format], bytes_max: u64) -> Result<String, String> {
-    let bytes = parse_stream(path, own, |file| read_bytes(file, path, bytes_max))?;
-    text::decode_damaged(&bytes).map_err(|error| format!("{}: {error}", name(path)))
+    parse_decoded(path, own, bytes_max, |text| Ok(text.lossy()))
 }
 
 fn read(path: &Path) -> Result<SharedRun, String> {

@@ -8,7 +8,7 @@ use raft_sim::internal::{
     main_finding, package_of, panic_in, quoted_action, quoted_facts, quotes_of, raftstore_findings,
     region_of, stage_of_broken_task, stall_in,
 };
-use raft_sim::recording::{Content, Finding, Recording, Symptom};
+use raft_sim::recording::{Finding, Recording, Symptom};
 use raft_sim::{Invariant, TextStyle};
 use serde_json::{Value, json};
 
@@ -238,12 +238,7 @@ pub(crate) fn coverage_json(coverage: &Coverage, package: &str) -> Value {
         |invariants: Vec<Invariant>| invariants.into_iter().map(Invariant::id).collect::<Vec<_>>();
     let unjudged = coverage.unjudged().into_iter().map(|(missing, invariants)| {
         let remedy = coverage.remedy(missing, STYLE);
-        // Scripts may compare this value, so it keeps its released text.
-        let missing = match missing {
-            Content::Clients => "answers to clients",
-            Content::OwnCluster => "clusters whose peers write all messages themselves",
-            other => other.name(STYLE),
-        };
+        let missing = missing.name(STYLE);
         json!({ "rules": ids(invariants), "missing": missing, "remedy": remedy })
     });
     json!({

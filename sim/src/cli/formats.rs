@@ -1,8 +1,9 @@
 //! Recognises the project's files by their start, so that a command can name the one that reads them.
 
+use raft_sim::input::text::DecodedText;
 use raft_sim::internal::what_if::parse;
-use raft_sim::recording::import::{self, Patterns};
-use raft_sim::{SharedRun, looks_like_link, text};
+use raft_sim::log_import::{self, Patterns};
+use raft_sim::{SharedRun, looks_like_link};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Format {
@@ -38,7 +39,7 @@ impl Format {
         if let Some((_, format)) = binary.into_iter().find(|(mark, _)| start.starts_with(mark)) {
             return Some(format);
         }
-        let text = text::decode_damaged(start).ok()?;
+        let text = DecodedText::decode(start).ok()?.lossy();
         let text = text.trim_start();
         let first_key = text.strip_prefix('{').and_then(|rest| rest.trim_start().split('"').nth(1));
         let first_line = text.lines().next()?;
@@ -55,7 +56,7 @@ impl Format {
             Some("trace") if has("scenario") => Self::Trace,
             Some("answers") if has("plan") => Self::StoredAnswers,
             _ if is_scenario => Self::Scenario,
-            _ if import::is_recording(text) => Self::Recording,
+            _ if log_import::is_recording(text) => Self::Recording,
             _ if is_invocation && first_line.contains("process") => Self::History,
             Some(_) if has("shard") && has("range") && has("seeds") => Self::SweepPart,
             _ if Patterns::is_file(text) => Self::Patterns,

@@ -1,8 +1,9 @@
 //! The command `check-history`.
 
-use raft_sim::internal::load_history_with_warning;
 use raft_sim::internal::verdict::{self, Gap};
-use raft_sim::linearizability::{Answer, Explanation, History, Verdict, check};
+use raft_sim::linearizability::{
+    Answer, BYTES_MAX, Explanation, History, Verdict, check, load_history,
+};
 use serde_json::json;
 
 use crate::args::HistoryArgs;
@@ -10,11 +11,15 @@ use crate::files;
 use crate::formats::Format;
 use crate::output::{Colour, Output, counted};
 
+/// UTF-16 takes two bytes for a character of ASCII.
+const FILE_BYTES_MAX: u64 = 2 * BYTES_MAX as u64;
+
 pub(crate) fn judge(args: &HistoryArgs, out: &Output) -> Result<u8, String> {
     let name = files::name(&args.file);
-    let (history, warning) = files::parse_stream(&args.file, &[Format::History], |lines| {
-        load_history_with_warning(lines).map_err(|error| format!("{name}: {error}"))
-    })?;
+    let (history, warning) =
+        files::parse_decoded(&args.file, &[Format::History], FILE_BYTES_MAX, |text| {
+            load_history(&text).map_err(|error| format!("{name}: {error}"))
+        })?;
     let history = if args.empty_is_missing { history.without_empty_values() } else { history };
     let operations = history.operations().len();
     if history.operations().iter().all(|operation| operation.answer().is_none()) {

@@ -10,7 +10,7 @@ use raft_sim::internal::{
     Run, doubts_about, failed_assertion, lines_understood, opening_moment, propose_patterns,
     raftstore_findings, runs_in, translate_logs,
 };
-use raft_sim::recording::import::{self, LineMeaning, Patterns};
+use raft_sim::log_import::{self, LineMeaning, Patterns};
 use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Happening, HappeningKind, MessageKind, TextStyle, World};
 use serde_json::{Value, json};
@@ -83,7 +83,7 @@ fn say_failure(text: &str, out: &Output) {
 }
 
 fn is_plain_log(text: &str) -> bool {
-    !(text.trim().is_empty() || import::is_recording(text) || import::read(text).is_ok())
+    !(text.trim().is_empty() || log_import::is_recording(text) || log_import::read(text).is_ok())
 }
 
 fn play_run(
@@ -94,7 +94,7 @@ fn play_run(
     out: &Output,
 ) -> Result<Verdict, String> {
     let name = run.files.join(", ");
-    let read = out.waiting("checking", || import::read(&run.text));
+    let read = out.waiting("checking", || log_import::read(&run.text));
     let recording = Arc::new(read.map_err(|error| match patterns {
         Some(patterns) => {
             format!("{} matched no peer events in {name}{}", patterns.name, patterns.invalid)
@@ -205,7 +205,7 @@ fn patterns_for(
 
 fn not_understood((name, text): TextFile<'_>) -> String {
     let is_json = text.trim_start().starts_with("{\"");
-    let error = import::read(text).err().filter(|_| is_json);
+    let error = log_import::read(text).err().filter(|_| is_json);
     format!(
         "{name} is not a valid recording{}. No log patterns could be inferred either; if it is a \
          plain log, describe its format with --patterns (docs/other-rafts.md)",

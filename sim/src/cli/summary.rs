@@ -74,8 +74,15 @@ impl Outcome {
         coverage: Option<&Coverage>,
     ) -> Self {
         let has_leader = coverage.is_some_and(|it| it.met.elections > 0);
-        let (result, has_candidate, unit_test) = Default::default();
-        Self { name: name.into(), seed, result, has_leader, has_candidate, observation, unit_test }
+        Self {
+            name: name.into(),
+            seed,
+            result: None,
+            has_leader,
+            has_candidate: false,
+            observation,
+            unit_test: None,
+        }
     }
 }
 

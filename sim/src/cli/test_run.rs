@@ -9,7 +9,7 @@ use raft_labs::{Noise, is_of_tester};
 use raft_sim::internal::verdict::{
     Cause, FailedRun, Failure, TestFacts, TestResult, region_to_show,
 };
-use raft_sim::internal::{Coverage, coverage_of, origin_line, read_recorded};
+use raft_sim::internal::{Coverage, coverage_of, read_recorded};
 use raft_sim::recording::Recording;
 
 use crate::findings;
@@ -105,13 +105,12 @@ impl JudgedTest {
             has_heavy_noise: noise.is_some_and(|noise| noise.is_heavy()),
             is_of_tester,
         };
-        // The main line of a deadlock depends on the quoted code.
         if let Some(recording) = &mut recording {
             code.annotate(recording, test.package());
         }
         let (result, causes) = facts.judge(recording.as_mut());
         if let Some((text, recording)) = run.recording.as_mut().zip(recording.as_ref()) {
-            let header = origin_line(recording);
+            let header = recording.header();
             text.insert_str(text.find('\n').unwrap_or(0), &format!("\n{header}"));
         }
         let mut coverage = recording.as_ref().map(|it| coverage_of(it).clone());

@@ -3,9 +3,9 @@
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Write};
 
+use encoding_rs_io::DecodeReaderBytesBuilder;
 use raft_sim::internal::verdict::of_world;
 use raft_sim::sharing::trace::{Header, Trace, TraceError};
-use raft_sim::text::TextReader;
 use serde_json::{Value, json};
 
 use crate::args::{TraceArgs, VerifyArgs};
@@ -55,7 +55,9 @@ fn verify_stream(
     let name = files::name(&args.file);
     let bytes = args.file.metadata().ok().map(|file| file.len()).filter(|bytes| *bytes > 0);
     let verified = out.reading(from, bytes, |from| {
-        raft_sim::sharing::trace::verify(&mut TextReader::new(BufReader::new(from)))
+        // A trace may be of any length. An invalid character makes its line differ from the run's.
+        let text = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(from);
+        raft_sim::sharing::trace::verify(&mut BufReader::new(text))
     });
     match verified {
         Ok(totals) => {

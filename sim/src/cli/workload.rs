@@ -1,6 +1,6 @@
 //! The command `workload`: adds the page's clients to a scenario.
 
-use raft_sim::workload::{WorkloadSettings, Workloads};
+use raft_sim::timeline::workload::{WorkloadSettings, Workloads};
 use raft_sim::{COMMANDS_MAX, Command, Scenario, ScenarioError, Timeline, World};
 use serde_json::json;
 

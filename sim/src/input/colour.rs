@@ -2,21 +2,12 @@
 
 use std::borrow::Cow;
 
-/// The text without the sequences by which a terminal sets colours or moves its cursor.
-pub fn without_colours(text: &str) -> Cow<'_, str> {
-    let Some((start, coded)) = text.split_once('\x1b') else { return text.into() };
-    let mut plain = start.to_owned();
-    for piece in coded.split('\x1b') {
-        match after_code(piece) {
-            Some(rest) => plain += rest,
-            None => plain.extend(["\x1b", piece]),
-        }
-    }
-    plain.into()
-}
+use anstream::adapter::strip_str;
 
-/// The text after a code such as `[1;32m` (ECMA-48, section 5.4), or after the `(B` of `tput sgr0`.
-fn after_code(text: &str) -> Option<&str> {
-    let Some(code) = text.strip_prefix('[') else { return text.strip_prefix("(B") };
-    code.trim_start_matches(|it| matches!(it, '0'..='?')).strip_prefix(|it| matches!(it, '@'..='~'))
+/// The text without the sequences that control a terminal. An unfinished one ends with its line.
+pub fn without_colours(text: &str) -> Cow<'_, str> {
+    if !text.contains('\x1b') {
+        return text.into();
+    }
+    Vec::from_iter(text.split('\n').map(|line| strip_str(line).to_string())).join("\n").into()
 }

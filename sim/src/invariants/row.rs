@@ -120,7 +120,6 @@ macro_rules! invariants {
         /// A property that must hold in every run. Safety (I) must always hold, liveness (L) only
         /// after the cluster is healed.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        #[non_exhaustive]
         pub enum Invariant {
             $(#[doc = concat!($id, ": ", $statement)] $variant,)+
         }

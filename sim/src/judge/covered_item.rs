@@ -41,7 +41,7 @@ impl CoveredItem {
     pub fn all() -> impl Iterator<Item = Self> {
         let messages = (0..).map_while(|kind| MessageType::try_from(kind).ok());
         let faults = FaultClass::ALL.into_iter().map(Self::Fault);
-        let effects = Effect::EVERY.into_iter().map(Self::Effect);
+        let effects = Effect::ALL.into_iter().map(Self::Effect);
         let rules = RuleOutcome::ALL.into_iter().map(Self::Rule);
         faults.chain(effects).chain(messages.map(Self::Message)).chain(rules)
     }
@@ -55,7 +55,7 @@ impl CoveredItem {
             return faults.collect();
         }
         let rules = RuleOutcome::ALL.into_iter().filter(|rule| rule.out_of_reach().is_none());
-        let effects = Effect::EVERY.into_iter().map(Self::Effect);
+        let effects = Effect::ALL.into_iter().map(Self::Effect);
         let messages = MESSAGES.into_iter().map(Self::Message);
         faults.chain(effects).chain(messages).chain(rules.map(Self::Rule)).collect()
     }

@@ -25,6 +25,8 @@ pub(super) struct Entries {
     /// The line on which the value began.
     begun: usize,
     pub(super) line: usize,
+    /// True if U+FFFD stands for invalid bytes of the file. Only comments and a log may have those.
+    pub(super) has_invalid_characters: bool,
     bytes: usize,
     /// The closing bracket, if the values are items of a list.
     list_end: Option<u8>,
@@ -47,6 +49,7 @@ impl Default for Entries {
             text: Vec::new(),
             begun: 1,
             line: 1,
+            has_invalid_characters: false,
             bytes: 0,
             list_end: None,
             depth: 0,
@@ -222,7 +225,6 @@ impl Entries {
         bytes: &[u8],
         each: &mut impl FnMut(Node<'_>, Syntax) -> Result<(), FormatError>,
     ) -> Result<(), FormatError> {
-        // Maelstrom logs whatever bytes a node prints.
         let text = String::from_utf8_lossy(bytes);
         let text = without_colours(&text);
         self.log = self.log.take().or_else(|| JepsenLog::beginning_with(&text));
@@ -249,10 +251,10 @@ impl Entries {
         if bytes.starts_with(b"#") && !bytes.contains(&b'{') {
             return Ok(());
         }
-        let text = std::str::from_utf8(bytes).map_err(|error| {
-            let byte = bytes.get(error.valid_up_to()).copied().unwrap_or_default();
-            self.refusal(format!("invalid UTF-8: byte {byte:#04x}; save the file as UTF-8"))
-        })?;
+        let text = &*String::from_utf8_lossy(bytes);
+        if self.has_invalid_characters && text.contains(char::REPLACEMENT_CHARACTER) {
+            return Err(self.refusal("invalid UTF-8 or UTF-16; save the file as UTF-8".into()));
+        }
         self.has_values = true;
         let node = Parser::new(text, self.begun).value().map_err(|it| FormatError::json(&it))?;
         // With `--logging-json`, each line of the log is an object.

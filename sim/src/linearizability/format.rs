@@ -31,9 +31,6 @@ pub enum LineError {
     /// The line is not JSON, or a field is missing or has the wrong type.
     #[error("{}", in_line(.0))]
     Json(#[from] serde_json::Error),
-    /// The file cannot be read.
-    #[error("{0}")]
-    Io(#[from] std::io::Error),
     /// The line or the history is too long.
     #[error("the history exceeds the limit of {max} {what}")]
     TooMuch {

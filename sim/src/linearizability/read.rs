@@ -1,14 +1,13 @@
 //! Reads a history from the events of a file.
 
 use std::collections::BTreeMap;
-use std::io::BufRead;
 
 use super::entries::{Entries, Syntax};
 use super::format::{F, FormatError, LineError, OPERATIONS_MAX, Type};
 use super::history::{Answer, Call, History, Operation, Outcome};
 use super::value_types::ValueTypes;
 use crate::input::json::{Decimal, JsonError, Node, Value};
-use crate::input::text::TextReader;
+use crate::input::text::DecodedText;
 
 /// The process that causes faults in Jepsen. Its events are not operations.
 const NEMESIS: &str = "nemesis";
@@ -357,46 +356,23 @@ pub fn read_history<S: AsRef<str>>(
     let (mut entries, mut reader) = (Entries::default(), Reader::default());
     let mut add = |node: Node<'_>, syntax| reader.add(node, syntax);
     for line in lines {
-        let line = line.as_ref();
-        // Some editors put a byte order mark before the first line.
-        let marked = line.strip_prefix('\u{feff}').filter(|_| entries.line == 1);
-        entries.feed(marked.unwrap_or(line).as_bytes(), &mut add)?;
+        entries.feed(line.as_ref().as_bytes(), &mut add)?;
         entries.feed(b"\n", &mut add)?;
     }
     entries.finish(&mut add)?;
     reader.finish()
 }
 
-/// Reads a history from a file or a stream, in UTF-8 or UTF-16. It holds only one event at a time.
+/// Reads a history from a file, and warns if it has one value as a number and as a string.
 ///
 /// # Errors
 ///
-/// Returns the first event that is not valid or cannot be read.
-pub fn load_history(from: impl BufRead) -> Result<History, FormatError> {
-    load_history_with_warning(from).map(|(history, _)| history)
-}
-
-/// Like [`load_history`], and says if the file has one value as a number and as a string.
-///
-/// # Errors
-///
-/// See [`load_history`].
-pub fn load_history_with_warning(
-    from: impl BufRead,
-) -> Result<(History, Option<String>), FormatError> {
-    let mut from = TextReader::new(from);
+/// Returns the first event that is not valid.
+pub fn load_history(file: &DecodedText) -> Result<(History, Option<String>), FormatError> {
     let (mut entries, mut reader) = (Entries::default(), Reader::default());
+    entries.has_invalid_characters = file.has_errors;
     let mut add = |node: Node<'_>, syntax| reader.add(node, syntax);
-    loop {
-        let text = from.fill_buf();
-        let text = text.map_err(|why| FormatError { line: entries.line, why: why.into() })?;
-        if text.is_empty() {
-            break;
-        }
-        let length = text.len();
-        entries.feed(text, &mut add)?;
-        from.consume(length);
-    }
+    entries.feed(file.text.as_bytes(), &mut add)?;
     entries.finish(&mut add)?;
     let warning = reader.value_types.warning.take();
     Ok((reader.finish()?, warning))

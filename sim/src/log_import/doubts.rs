@@ -153,9 +153,9 @@ impl Doubt {
 
 /// What a reader must know before trusting the verdict on a plain log; empty for other recordings.
 pub fn doubts_about(recording: &Recording, style: TextStyle) -> Vec<String> {
-    let first = recording.findings().first().filter(|_| recording.origin.understood.is_some());
+    let first = recording.findings().first().filter(|_| recording.header.understood.is_some());
     let sentence = |doubt: Doubt| {
-        Some(doubt.sentence(recording.origin.doubts.get(doubt.key())?, first.is_some(), style))
+        Some(doubt.sentence(recording.header.doubts.get(doubt.key())?, first.is_some(), style))
     };
     let gap = first.and_then(|finding| likely_gap(recording, finding, style));
     gap.into_iter().chain(Doubt::ALL.into_iter().filter_map(sentence)).collect()
@@ -164,7 +164,7 @@ pub fn doubts_about(recording: &Recording, style: TextStyle) -> Vec<String> {
 /// Names the lines whose absence from the patterns would explain a finding.
 fn likely_gap(recording: &Recording, finding: &Finding, style: TextStyle) -> Option<String> {
     use Symptom::*;
-    let [understood, all] = recording.origin.understood?;
+    let [understood, all] = recording.header.understood?;
     let has = |is: fn(&Action) -> bool| recording.events().iter().any(|event| is(&event.action));
     let states_term = |which: usize| {
         let mut events = recording.events_of(finding.sightings[which].moment.events).iter();
@@ -219,12 +219,12 @@ fn likely_gap(recording: &Recording, finding: &Finding, style: TextStyle) -> Opt
 
 /// How many lines of a plain log the patterns understood, and how many it has.
 pub fn lines_understood(recording: &Recording) -> Option<[u64; 2]> {
-    recording.origin.understood
+    recording.header.understood
 }
 
 /// The lines of a plain log behind the world's event with this number, each after its place.
 pub fn log_lines_of(recording: &Recording, event: u64) -> Vec<String> {
-    let lines = recording.lines_of(event).filter(|_| recording.origin.understood.is_some());
+    let lines = recording.lines_of(event).filter(|_| recording.header.understood.is_some());
     let shown = lines.filter_map(|line| recording.quote(line)).map(|quote| {
         format!("{}:{}  {}", quote.file, quote.number, quote.text().unwrap_or_default())
     });
@@ -236,8 +236,8 @@ pub fn log_lines_of(recording: &Recording, event: u64) -> Vec<String> {
 /// Returns true if a plain log does not say whether this flight of the world arrived.
 pub fn is_arrival_assumed(recording: &Recording, flight: u64) -> bool {
     let end = recording.flights.all.get(crate::recording::position(flight)).and_then(|it| it.end);
-    recording.origin.doubts.contains_key(Doubt::ArrivalsAssumed.key())
+    recording.header.doubts.contains_key(Doubt::ArrivalsAssumed.key())
         && end.is_some_and(|end| {
-            recording.sources[end].is_none() && recording.events[end].action.peer().is_some()
+            recording.events[end].source.is_none() && recording.events[end].action.peer().is_some()
         })
 }

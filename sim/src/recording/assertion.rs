@@ -3,9 +3,8 @@
 //! The recorder writes it as a note with the field `assertion`. A panic and a timeout count, too. Its
 //! facts name the test's calls, such as `becomeLeader()`, which are no events of a cluster.
 
-use super::line::Source;
 use super::source::Quote;
-use super::{Action, Recording};
+use super::{Action, Recording, Source};
 use crate::scenario::moment::Moment;
 use crate::scenario::wording::{TextStyle, say};
 
@@ -63,10 +62,9 @@ pub struct AssertionFact<Places = Vec<Quote>> {
     pub places: Places,
 }
 
-/// The field `assertion` of a note. The released [`Action::Note`] cannot hold it.
+/// The field `assertion` of a note.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct AssertionNote {
-    pub(super) text: String,
+pub(super) struct Assertion {
     pub(super) peer: u64,
     pub(super) facts: Vec<AssertionFact<Source>>,
 }
@@ -86,26 +84,22 @@ pub struct FailedAssertion {
     pub facts: Vec<AssertionFact>,
 }
 
-impl AssertionNote {
-    pub(super) fn is_of(&self, action: &Action) -> bool {
-        matches!(action, Action::Note { text } if *text == self.text)
-    }
-}
-
 /// The assertion at which the recorded test has first failed.
 pub fn failed_assertion(recording: &Recording) -> Option<FailedAssertion> {
-    let (note, line) = (recording.origin.assertion.as_ref()?, recording.assertion_line?);
+    let line = recording.assertion_line?;
+    let Action::Note(note) = &recording.events[line].action else { return None };
+    let assertion = note.assertion.as_ref()?;
     let fact = |AssertionFact { kind, text, is_asserted, places }: &AssertionFact<Source>| {
         let own = places.iter().take_while(|place| !place.contains("_test.go:")).count();
         let quotes = (0..own).filter_map(|depth| recording.quote_of(&places[depth..own]));
         let places = quotes.take(1 + usize::from(*is_asserted)).collect();
         AssertionFact { kind: *kind, text: text.clone(), is_asserted: *is_asserted, places }
     };
-    (recording.id_of(note.peer) != 0).then(|| FailedAssertion {
+    (recording.id_of(assertion.peer) != 0).then(|| FailedAssertion {
         moment: recording.moment_of(line),
         message: note.text.clone(),
         quote: recording.quote(line),
-        peer: note.peer,
-        facts: note.facts.iter().map(fact).collect(),
+        peer: assertion.peer,
+        facts: assertion.facts.iter().map(fact).collect(),
     })
 }

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::{Action, Line};
+use super::{Action, Event};
 
 /// A message by its id and its receiver.
 type Key = (u64, u64);
@@ -19,16 +19,16 @@ enum Sending {
 
 #[derive(Default)]
 struct Ordered {
-    events: Vec<Line>,
+    events: Vec<Event>,
     sendings: BTreeMap<Key, Sending>,
     /// The delayed lines of each peer that waits for a send event.
-    waiting: Vec<VecDeque<Line>>,
+    waiting: Vec<VecDeque<Event>>,
     unmatched: u64,
 }
 
 /// Moves each arrival behind its send event. Returns the number of arrivals that were dropped
 /// because they have no send event.
-pub(super) fn put_arrivals_after_sends(events: &mut Vec<Line>) -> u64 {
+pub(super) fn put_arrivals_after_sends(events: &mut Vec<Event>) -> u64 {
     let mut ordered = Ordered::default();
     for (from, id, message) in events.iter().filter_map(|event| event.action.sent()) {
         let sending = if from == message.to { Sending::ToItself } else { Sending::Later };
@@ -55,7 +55,7 @@ pub(super) fn put_arrivals_after_sends(events: &mut Vec<Line>) -> u64 {
 }
 
 impl Ordered {
-    fn is_early(&self, event: &Line) -> bool {
+    fn is_early(&self, event: &Event) -> bool {
         let Action::Receive { peer, id } = event.action else { return false };
         self.sendings.get(&(id, peer)) == Some(&Sending::Later)
     }
@@ -73,7 +73,7 @@ impl Ordered {
         self.waiting.retain(|lines| !lines.is_empty());
     }
 
-    fn add(&mut self, mut event: Line) {
+    fn add(&mut self, mut event: Event) {
         let sending = match &event.action {
             Action::Send { peer, id, message } => {
                 let sending = if *peer == message.to { Sending::ToItself } else { Sending::Done };

@@ -10,9 +10,13 @@ use super::Symptom::{self, *};
 impl Symptom {
     /// Returns true if correct code may show `later` after this.
     pub(crate) fn leads_to(self, later: Self) -> bool {
+        if let WrongMessage(_) = self {
+            return self.as_violation().leads_to(later);
+        }
         let forgets = matches!(self, TermLost | VoteLost | EntriesLost);
         match later {
             _ if self.is_harmless() => false,
+            WrongMessage(_) => self.leads_to(later.as_violation()),
             // One missing write loses all three.
             TermLost | VoteLost => forgets,
             EntriesLost => forgets || self.damages_logs(),
@@ -51,8 +55,8 @@ impl Symptom {
     /// Returns true if a cluster of correct peers may not recover from it.
     pub(crate) fn can_stall(self) -> bool {
         // A leader does not resend what it counts as stored, and a follower keeps what it has committed.
-        matches!(self, CommitWithoutMajority | FollowerCommitsAlone)
-            || self.damages_data()
+        matches!(self.as_violation(), CommitWithoutMajority | FollowerCommitsAlone)
+            || self.as_violation().damages_data()
             || self.invariant().is_liveness()
     }
 

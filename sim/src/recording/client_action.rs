@@ -3,7 +3,6 @@
 //! A *request* is what a client's program asks for, such as one `Append`. Its clerk makes *calls*
 //! to peers until one has a *result* that satisfies it, and then gives the program an *answer*.
 //!
-//! Version 0.2.0 skips these lines with a warning.
 
 use std::sync::Arc;
 

@@ -133,7 +133,7 @@ impl Recording {
     /// Returns true if facts of this kind would have lines. A learner's Raft reports all that it
     /// does, so what has no line has not happened.
     pub(super) fn would_show(&self, content: Content) -> bool {
-        self.has(content) || self.origin.stage.is_some()
+        self.has(content) || self.header.stage.is_some()
     }
 
     /// Returns a kind of facts that `invariant` needs and the recording lacks. None if the
@@ -144,7 +144,7 @@ impl Recording {
 
     /// The contents without those of a part that is not written yet.
     pub(super) fn judged_contents(&self) -> Contents {
-        if self.origin.elections_only { self.contents.of_elections() } else { self.contents }
+        if self.header.elections_only { self.contents.of_elections() } else { self.contents }
     }
 }
 

@@ -70,16 +70,16 @@ impl Coverage {
         let is_incomplete = recording.header.incomplete;
         let mut coverage = Self {
             course,
-            has_stage: recording.origin.stage.is_some(),
+            has_stage: recording.header.stage.is_some(),
             contents,
             expected: expected_state(recording),
             raftstore_rules: recording
-                .origin
+                .header
                 .region
-                .map(|_| recording.origin.raftstore_rules.clone()),
+                .map(|_| recording.header.raftstore_rules.clone()),
             recordings: 1,
             is_incomplete,
-            has_guessed_patterns: is_incomplete && recording.origin.understood.is_some(),
+            has_guessed_patterns: is_incomplete && recording.header.understood.is_some(),
             ..Self::default()
         };
         let mut peers = vec![Seen::default(); PEERS_MAX];
@@ -91,7 +91,7 @@ impl Coverage {
                 Action::Client(action) => {
                     coverage.met.answers += u64::from(matches!(**action, ClientAction::Answer(_)));
                 }
-                Action::Note { text } => coverage.add_note(text, recording.notes.of(action)),
+                Action::Note(note) => coverage.add_note(&note.text, note.kind),
                 _ => {}
             }
             if let Some(number) = action.peer() {
@@ -100,7 +100,7 @@ impl Coverage {
         }
         // Do not ask a student to name the fields of a part that is still to come.
         let unread = coverage.unread_state();
-        if recording.origin.elections_only
+        if recording.header.elections_only
             && unread.first().is_some_and(|it| !coverage.expects(*it))
         {
             coverage.notes.clone_from(&coverage.limiting_notes);
@@ -195,9 +195,9 @@ impl Coverage {
 /// The labs' recorders and the peer protocol promise the whole state. Whoever writes a recording or
 /// patterns by hand may ask only about elections, or only about clients.
 fn expected_state(recording: &Recording) -> &'static [Content] {
-    let promises_all = recording.course() != Course::None || recording.origin.is_of_driver();
+    let promises_all = recording.course() != Course::None || recording.header.is_of_driver();
     match promises_all {
-        true if !recording.origin.elections_only => STATE,
+        true if !recording.header.elections_only => STATE,
         false if recording.has(Content::Clients) => &[],
         _ => &STATE[..2],
     }

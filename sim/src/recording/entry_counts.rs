@@ -60,13 +60,13 @@ impl Peer<'_> {
 
 /// All long appends by the position of their `Send`, if a follower has disproved one of them.
 fn miscounted(recording: &Recording) -> Option<BTreeMap<usize, LongAppend>> {
-    let Recording { events, flights, notes, .. } = recording;
+    let Recording { events, flights, .. } = recording;
     let mut peers = vec![Peer::default(); recording.header.peers.len()];
     let (mut appends, mut is_disproved) = (BTreeMap::new(), false);
     for event in 1..=recording.end().events {
         let first = &recording.events_of(event)[0].action;
         let Some(number) = first.peer() else {
-            if *first == Action::Case || notes.of(first) == Some(NoteKind::LogsUnread) {
+            if *first == Action::Case || first.note_kind() == Some(NoteKind::LogsUnread) {
                 peers.fill(Peer::default());
             }
             continue;

@@ -1,11 +1,14 @@
 //! The lines of a recording as values. Peers have the user's own numbers here.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use raft_core::StateRole;
 
 use super::client_action::ClientAction;
 use super::message::Message;
+use super::note::{Note, NoteKind};
+use super::raftstore_rule::RaftstoreRule;
 use crate::scenario::moment::Moment;
 
 /// The first line of a recording.
@@ -26,7 +29,47 @@ pub struct Header {
     pub incomplete: bool,
     /// The moment that the page shows first. The page writes it when the user shares a recording.
     pub open_at: Option<Moment>,
+    /// The Go package that ran.
+    pub package: String,
+    /// True if the run has faults that no line shows, such as a fast clock.
+    pub hidden_faults: bool,
+    /// The stage that a Raft which is being written has reached.
+    pub stage: Option<u64>,
+    /// True if each sentence of the stages' tasks is binding, also where a breach does no harm.
+    pub tasks: bool,
+    /// True if no clock is fast or slow, and no disk is slow. Only then times prove anything.
+    pub steady: bool,
+    /// True if the Raft cannot replicate yet.
+    pub elections_only: bool,
+    /// The reason why only a safety violation counts in this run, such as an interruption.
+    pub set_aside: Option<String>,
+    /// The cause for which the recording was saved.
+    pub cause: Option<String>,
+    /// The position of that cause among the findings, if it is one.
+    pub finding: Option<usize>,
+    /// The region of TinyKV's raftstore that the recording shows.
+    pub region: Option<u64>,
+    /// The rules of the raftstore that its recorder has judged in the run.
+    pub raftstore_rules: BTreeSet<RaftstoreRule>,
+    /// True if the test has failed, and nothing ties that to this region.
+    pub fails_elsewhere: bool,
+    /// For a plain log: how many of its lines the patterns understood, and how many it has.
+    pub understood: Option<[u64; 2]>,
+    /// For a plain log: what was guessed while it was read, each with its first `file:number`.
+    pub doubts: BTreeMap<String, String>,
+    /// The texts of lines, by `file:number`.
+    pub quotes: BTreeMap<String, String>,
 }
+
+impl Header {
+    /// Returns true if the peers have reported the run themselves, by the peer protocol.
+    pub(crate) fn is_of_driver(&self) -> bool {
+        self.hidden_faults && self.understood.is_none()
+    }
+}
+
+/// A place in the user's code or log, and its callers, the innermost first.
+pub type Source = Arc<[Box<str>]>;
 
 /// One line of a recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,6 +78,15 @@ pub struct Event {
     pub at_us: u64,
     /// The content of the line.
     pub action: Action,
+    /// The line of the user that did it.
+    pub source: Option<Source>,
+}
+
+impl Event {
+    /// An event without a source.
+    pub fn new(at_us: u64, action: Action) -> Self {
+        Self { at_us, action, source: None }
+    }
 }
 
 /// The kinds of lines. `docs/recording.md` explains their fields.
@@ -71,7 +123,7 @@ pub enum Action {
     /// All peers reach each other.
     Heal,
     /// A text for the reader.
-    Note { text: String },
+    Note(Box<Note>),
     /// A test builds a new cluster.
     Case,
     /// One of these healthy peers must lead by now, and all must have applied the command.
@@ -82,8 +134,9 @@ pub enum Action {
     Members { peer: u64, voters: Vec<u64> },
     /// The bytes of a snapshot should hold the state up to `index`, but hold it up to `holds`.
     SnapshotBytes { peer: u64, index: u64, holds: u64, place: BytesIn },
-    /// A thread of the peer has been stuck for seconds, at the source of this line.
-    Blocked { peer: u64, how: Blockage },
+    /// A thread of the peer has been stuck for seconds, at the source of this line. With `own_lock`,
+    /// it waits for a lock that it holds itself.
+    Blocked { peer: u64, how: Blockage, own_lock: bool },
     /// A client of a key-value service does or learns something.
     Client(Box<ClientAction>),
 }
@@ -163,6 +216,17 @@ impl Entry {
 }
 
 impl Action {
+    /// A note that has only a text.
+    pub fn note(text: String) -> Self {
+        Self::Note(Box::new(Note { text, ..Note::default() }))
+    }
+
+    /// None if this is not a recorder's note.
+    pub(super) fn note_kind(&self) -> Option<NoteKind> {
+        let Self::Note(note) = self else { return None };
+        note.kind
+    }
+
     /// The sender, the id and the message of a `Send`.
     pub fn sent(&self) -> Option<(u64, u64, &Message)> {
         let Self::Send { peer, id, message } = self else { return None };
@@ -189,7 +253,7 @@ impl Action {
             | Self::Reply { .. }
             | Self::Partition { .. }
             | Self::Heal
-            | Self::Note { .. }
+            | Self::Note(_)
             | Self::Case
             | Self::Client(_)
             | Self::Expect { .. }

@@ -1,4 +1,4 @@
-//! What a recording knows beyond the released methods of [`Recording`].
+//! What a verdict needs to know about a recording, beside its findings.
 
 use super::clients;
 use super::source::Quote;
@@ -16,7 +16,10 @@ pub(crate) fn has_panic(recording: &Recording) -> bool {
 
 /// The place of the first panic, and those of its callers.
 pub(crate) fn places_of_panic(recording: &Recording) -> &[Box<str>] {
-    recording.first_panic.and_then(|line| recording.sources[line].as_deref()).unwrap_or_default()
+    recording
+        .first_panic
+        .and_then(|line| recording.events[line].source.as_deref())
+        .unwrap_or_default()
 }
 
 /// What the service did wrong, if the finding is about a client and the recording tells.
@@ -30,24 +33,19 @@ pub(crate) fn service_fault_behind<'a>(
 
 /// Says that the Raft cannot replicate yet, so that only its elections are judged.
 pub fn expect_only_elections(recording: &mut Recording) {
-    if !std::mem::replace(&mut recording.origin.elections_only, true) {
+    if !std::mem::replace(&mut recording.header.elections_only, true) {
         recording.judge();
     }
 }
 
-/// A line for the recording's file, with its quotes and what else is known about the run.
-pub fn origin_line(recording: &Recording) -> String {
-    recording.origin.to_string()
-}
-
 /// The name of the Go package that ran; empty if the recording does not say it.
 pub fn package_of(recording: &Recording) -> &str {
-    &recording.origin.package
+    &recording.header.package
 }
 
 /// The stage that a Raft which is being written has reached.
 pub fn stage_of(recording: &Recording) -> Option<u64> {
-    recording.origin.stage
+    recording.header.stage
 }
 
 /// A peer that has stopped by itself, as in a panic.

@@ -1,6 +1,7 @@
 //! A broken invariant in a recording: how it shows, and the two moments that disagree.
 
 use super::RecordedPeer;
+use super::wrong_message::{MessageRule, WrongMessage};
 use crate::invariants::{Invariant, Violation};
 use crate::scenario::moment::Moment;
 
@@ -46,9 +47,19 @@ pub enum Symptom {
     AnswersContradict,
     RequestFails,
     ClientWaits,
+    /// A message that is wrong by itself, and has caused no other finding.
+    WrongMessage(MessageRule),
 }
 
 impl Symptom {
+    /// For a wrong message, the violation that its rule prevents. Any other symptom stays as it is.
+    pub fn as_violation(self) -> Self {
+        match self {
+            Self::WrongMessage(rule) => rule.symptoms()[0],
+            other => other,
+        }
+    }
+
     /// Returns true if it is a mistake even in a Raft that does not replicate yet.
     pub(super) fn is_of_elections(self) -> bool {
         use Symptom::*;
@@ -98,6 +109,7 @@ impl Symptom {
             }
             Self::NoLeader | Self::RequestFails | Self::ClientWaits => Invariant::MajorityProgress,
             Self::NoAgreement => Invariant::Convergence,
+            Self::WrongMessage(_) => self.as_violation().invariant(),
         }
     }
 }
@@ -113,6 +125,8 @@ pub struct Finding {
     pub index: Option<u64>,
     /// The peer and the moment of each of the two facts.
     pub sightings: [Sighting; 2],
+    /// The wrong message that it is about, or that has caused it.
+    pub wrong_message: Option<WrongMessage>,
 }
 
 /// A peer at the moment of a fact.
@@ -130,5 +144,15 @@ impl Finding {
     /// The moment just after the invariant broke.
     pub fn moment(&self) -> Moment {
         self.sightings[1].moment
+    }
+
+    /// The wrong message that is this finding by itself.
+    pub(super) fn own_message(&self) -> Option<&WrongMessage> {
+        self.wrong_message.as_ref().filter(|_| matches!(self.symptom, Symptom::WrongMessage(_)))
+    }
+
+    /// The wrong message that has caused this finding.
+    pub(super) fn message_before(&self) -> Option<&WrongMessage> {
+        self.wrong_message.as_ref().filter(|_| self.own_message().is_none())
     }
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use super::causality::put_arrivals_after_sends;
 use super::order::sort;
-use super::{Action, Line, Message, Problem, STEP_US};
+use super::{Action, Event, Message, Problem, STEP_US};
 
 /// The transfer of a message, or of one copy of a message. The numbers are positions of lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub(crate) struct Flights {
 impl Flights {
     /// Rewrites the events so that each message has a `Send` and then its `Receive`s or one `Lost`.
     /// A second call changes nothing, so a saved recording keeps its moments.
-    pub(super) fn new(events: &mut Vec<Line>) -> (Self, Option<Problem>) {
+    pub(super) fn new(events: &mut Vec<Event>) -> (Self, Option<Problem>) {
         expand_replies(events);
         let count = put_arrivals_after_sends(events);
         make_ids_unique(events);
@@ -69,7 +69,7 @@ struct MessageLines {
 
 /// Groups the lines by the message that they are about. If several messages have the same id, a
 /// line refers to the latest of them. If the line names a peer, only messages to that peer count.
-fn match_lines(events: &[Line]) -> Vec<MessageLines> {
+fn match_lines(events: &[Event]) -> Vec<MessageLines> {
     let mut all: Vec<MessageLines> = Vec::new();
     let mut by_id: BTreeMap<(u64, Option<u64>), usize> = BTreeMap::new();
     for (line, event) in events.iter().enumerate() {
@@ -93,7 +93,7 @@ fn match_lines(events: &[Line]) -> Vec<MessageLines> {
 }
 
 /// Adds a `Send` and a `Receive` for each `Reply`.
-fn expand_replies(events: &mut Vec<Line>) {
+fn expand_replies(events: &mut Vec<Event>) {
     if !events.iter().any(|event| matches!(event.action, Action::Reply { .. })) {
         return;
     }
@@ -109,7 +109,7 @@ fn expand_replies(events: &mut Vec<Line>) {
                 Action::Receive { .. } => arrival = Some(line),
                 Action::Reply { term, reject, .. } => {
                     if arrival.is_none() {
-                        events.push(Line::new(at_us, Action::Receive { peer, id: call }));
+                        events.push(Event::new(at_us, Action::Receive { peer, id: call }));
                     }
                     id = id.wrapping_add(1);
                     let (to, kind, answers) = (caller, kind.clone(), Some(call));
@@ -117,7 +117,7 @@ fn expand_replies(events: &mut Vec<Line>) {
                     let action = Action::Send { peer, id, message: message.into() };
                     let sent_us = arrival.and_then(|from| handled_us(&events[from..line], peer));
                     let source = events[line].source.clone();
-                    events.push(Line { source, ..Line::new(sent_us.unwrap_or(at_us), action) });
+                    events.push(Event { source, ..Event::new(sent_us.unwrap_or(at_us), action) });
                     events[line].action = Action::Receive { peer: caller, id };
                 }
                 _ => {}
@@ -130,7 +130,7 @@ fn expand_replies(events: &mut Vec<Line>) {
 /// Estimates when `peer` finished handling the arrival in `events[0]`. Returns the time of the
 /// peer's last state or log change that directly follows the arrival, or else the time of the
 /// arrival.
-fn handled_us(events: &[Line], peer: u64) -> Option<u64> {
+fn handled_us(events: &[Event], peer: u64) -> Option<u64> {
     let (arrival, later) = events.split_first()?;
     // Look only at the next lines: a handler is quick, but its answer may arrive thousands of lines
     // later.
@@ -142,7 +142,7 @@ fn handled_us(events: &[Line], peer: u64) -> Option<u64> {
 
 /// Renumbers all messages if an id is used twice. Otherwise a `Lost` could refer to the wrong
 /// message.
-fn make_ids_unique(events: &mut [Line]) {
+fn make_ids_unique(events: &mut [Event]) {
     let mut ids: Vec<u64> =
         events.iter().filter_map(|event| Some(event.action.sent()?.1)).collect();
     ids.sort_unstable();
@@ -165,8 +165,8 @@ fn make_ids_unique(events: &mut [Line]) {
 /// Adds one `Lost` for each message that never arrives, half of the usual delay after its `Send`.
 /// The recorded time of a loss is too late, because a sender notices the loss only after seconds.
 /// Returns the usual delay.
-fn mark_losses(events: &mut Vec<Line>) -> u64 {
-    let is_loss = |event: &Line| matches!(event.action, Action::Lost { .. });
+fn mark_losses(events: &mut Vec<Event>) -> u64 {
+    let is_loss = |event: &Event| matches!(event.action, Action::Lost { .. });
     let (mut delays, mut missing) = (Vec::new(), Vec::new());
     for MessageLines { send, ends, .. } in match_lines(events) {
         match ends.iter().map(|&end| &events[end]).find(|end| !is_loss(end)) {
@@ -178,12 +178,12 @@ fn mark_losses(events: &mut Vec<Line>) -> u64 {
     let usual_us = delays.get(delays.len() / 2).map_or(STEP_US, |delay| *delay.max(&2));
     let longest_us = delays.last().copied().unwrap_or(usual_us);
     let end_us = events.iter().rfind(|event| !is_loss(event)).map_or(0, |last| last.at_us);
-    let loss = |(send, is_said): (&Line, bool)| {
+    let loss = |(send, is_said): (&Event, bool)| {
         let action = Action::Lost { id: send.action.sent()?.1 };
         let is_overdue = send.at_us + longest_us < end_us;
-        (is_said || is_overdue).then(|| Line::new(end_us.min(send.at_us + usual_us / 2), action))
+        (is_said || is_overdue).then(|| Event::new(end_us.min(send.at_us + usual_us / 2), action))
     };
-    let losses: Vec<Line> = missing.into_iter().filter_map(loss).collect();
+    let losses: Vec<Event> = missing.into_iter().filter_map(loss).collect();
     events.retain(|event| !is_loss(event));
     events.extend(losses);
     sort(events);

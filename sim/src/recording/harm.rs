@@ -10,9 +10,9 @@ use crate::scenario::moment::Moment;
 /// Returns true if a rule is broken, but no log, leader or client is the worse for it so far. A
 /// broken task does not count as harmless.
 pub fn is_harmless(recording: &Recording, finding: &Finding) -> bool {
-    match recording.wrong_messages.alone_as(finding) {
-        Some(_) => !recording.origin.tasks,
-        None => finding.symptom.is_harmless(),
+    match finding.symptom {
+        Symptom::WrongMessage(_) => !recording.header.tasks,
+        other => other.is_harmless(),
     }
 }
 
@@ -29,12 +29,12 @@ pub fn main_finding(recording: &Recording) -> Option<&Finding> {
 
 /// The finding for which the recording was saved.
 pub fn named_finding(recording: &Recording) -> Option<&Finding> {
-    recording.findings.get(recording.origin.finding?)
+    recording.findings.get(recording.header.finding?)
 }
 
 /// Returns true if the recording was saved for its panic, whatever else it shows.
 pub fn is_saved_for_panic(recording: &Recording) -> bool {
-    let rule = recording.origin.cause.as_ref().and_then(|cause| cause.split('/').next());
+    let rule = recording.header.cause.as_ref().and_then(|cause| cause.split('/').next());
     rule == Some("panic") && recording.first_panic.is_some()
 }
 
@@ -43,7 +43,7 @@ pub fn opening_moment(recording: &Recording) -> Option<Moment> {
     let of_raftstore = raftstore_findings(recording);
     let assertion = failed_assertion(recording).map(|it| it.moment);
     if let Some(cause) =
-        recording.origin.cause.as_ref().filter(|_| named_finding(recording).is_none())
+        recording.header.cause.as_ref().filter(|_| named_finding(recording).is_none())
     {
         let named = of_raftstore.iter().find(|it| it.rule.word() == cause);
         return Some(named.map(|it| it.moment).or(assertion).unwrap_or(recording.end()));
@@ -57,9 +57,9 @@ pub fn opening_moment(recording: &Recording) -> Option<Moment> {
 
 /// Returns true if the recording has a stall, and nothing worse that it was saved for.
 pub fn is_about_stall(recording: &Recording) -> bool {
-    let finding = match recording.origin.cause {
+    let finding = match recording.header.cause {
         Some(_) => named_finding(recording),
-        None => recording.first_harmful().filter(|_| !recording.origin.tasks),
+        None => recording.first_harmful().filter(|_| !recording.header.tasks),
     };
     recording.stall.is_some() && finding.is_none_or(|it| it.violation.invariant.is_liveness())
 }
@@ -69,7 +69,7 @@ impl Recording {
     /// has cut its recording after some other harmful finding, but a test goes on.
     pub(super) fn first_obstacle(&self) -> Option<&Finding> {
         let mut harmful = self.findings.iter().filter(|finding| !is_harmless(self, finding));
-        let cut = self.first_harmful().filter(|_| self.origin.hidden_faults);
+        let cut = self.first_harmful().filter(|_| self.header.hidden_faults);
         harmful.find(|it| it.symptom.can_stall()).or(cut)
     }
 

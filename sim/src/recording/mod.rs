@@ -16,7 +16,7 @@
 
 // | file | what it does |
 // | --- | --- |
-// | `event.rs`, `message.rs`, `line.rs` | the lines as values |
+// | `event.rs`, `message.rs` | the lines as values |
 // | `read/`, `write.rs`, `problem.rs` | the lines as JSON |
 // | `order.rs`, `causality.rs`, `flights.rs` | sorts the lines, and matches sendings with arrivals |
 // | `peer.rs`, `log.rs` | a peer whose state the lines set |
@@ -52,7 +52,6 @@ pub(crate) mod facts;
 mod finding;
 mod flights;
 pub(crate) mod harm;
-mod line;
 mod log;
 mod message;
 mod note;
@@ -82,56 +81,42 @@ pub use self::contents::Content;
 use self::contents::Contents;
 use self::course::Course;
 use self::coverage::Coverage;
-pub use self::event::{Action, Blockage, BytesIn, Entry, Event, Header, State, Vote};
+pub use self::event::{Action, Blockage, BytesIn, Entry, Event, Header, Source, State, Vote};
 pub use self::finding::{Finding, Sighting, Symptom};
 pub(crate) use self::flights::Flight;
 use self::flights::Flights;
-pub(crate) use self::line::Line;
-use self::line::Source;
-#[doc(hidden)]
 pub use self::log::RecordedLog;
 pub use self::message::{Message, MessageType};
-use self::note::{NoteKind, NoteKinds};
-#[doc(hidden)]
+pub use self::note::Note;
+use self::note::NoteKind;
 pub use self::peer::{Observation, RecordedPeer};
 pub use self::problem::{Problem, RecordingError};
 pub use self::read::Reader;
-pub(crate) use self::source::Origin;
+use self::ready::RecordedReady;
 use self::stall::Stall;
-use self::wrong_message::WrongMessages;
 use crate::invariants::Violation;
 use crate::scenario::moment::Moment;
-
-/// The released path of `log_import`.
-#[doc(hidden)]
-pub mod import {
-    pub use crate::log_import::*;
-}
 
 /// The version of the format.
 pub const VERSION: u64 = 1;
 /// The time of one step in a recording without a clock.
-#[doc(hidden)]
 pub const STEP_US: u64 = 1_000;
 /// The maximum number of events that are read from a file.
 pub const EVENTS_MAX: usize = 2_000_000;
 /// The maximum number of peers that a recording shows.
-#[doc(hidden)]
 pub const PEERS_MAX: usize = crate::scenario::STORES_MAX;
 
 /// The events of a run in the order of time, with the invariants that they break.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recording {
-    header: Header,
-    pub(crate) origin: Origin,
+    pub(crate) header: Header,
     pub(crate) events: Vec<Event>,
-    /// The source of each event.
-    pub(crate) sources: Vec<Option<Source>>,
+    /// The Readys of a raftstore, in the order of time.
+    readys: Vec<RecordedReady>,
     /// The first line of each change. A world handles each change as one event.
     changes: Vec<usize>,
     pub(crate) flights: Flights,
     contents: Contents,
-    notes: NoteKinds,
     clients: Clients,
     problems: Vec<Problem>,
     findings: Vec<Finding>,
@@ -139,7 +124,6 @@ pub struct Recording {
     is_staged: bool,
     coverage: Coverage,
     stall: Option<Stall>,
-    wrong_messages: WrongMessages,
     /// The position of the first `Crash` with an error.
     first_panic: Option<usize>,
     /// The position of the note of a failed assertion.
@@ -162,46 +146,35 @@ impl Recording {
 
     /// Orders and judges events.
     pub fn new(header: Header, events: Vec<Event>) -> Self {
-        Self::with_problems(header, events, Vec::new())
+        Self::of_file(header, events, Vec::new(), Vec::new())
     }
 
-    /// As [`new`](Self::new), for events from a file that had these problems.
-    #[doc(hidden)]
-    pub fn with_problems(header: Header, events: Vec<Event>, problems: Vec<Problem>) -> Self {
-        let lines = events.into_iter().map(Line::from).collect();
-        Self::of_lines(header, Origin::default(), lines, problems)
-    }
-
-    pub(crate) fn of_lines(
+    /// As [`new`](Self::new), for a file that had these Readys and these problems.
+    pub(crate) fn of_file(
         mut header: Header,
-        mut origin: Origin,
-        mut lines: Vec<Line>,
+        mut events: Vec<Event>,
+        mut readys: Vec<RecordedReady>,
         mut problems: Vec<Problem>,
     ) -> Self {
-        let notes = NoteKinds::new(&lines);
-        notes.drop_misread(&mut lines);
-        problems.extend(order::keep_in_range(&mut lines, &mut origin.readys.all));
-        problems.extend(order::list_peers(&mut header, &mut lines));
-        let (flights, unmatched) = Flights::new(&mut lines);
+        note::drop_misread(&mut events);
+        problems.extend(order::keep_in_range(&mut events, &mut readys));
+        problems.extend(order::list_peers(&mut header, &mut events));
+        let (flights, unmatched) = Flights::new(&mut events);
         problems.extend(unmatched);
-        header.incomplete |= !problems.is_empty() || notes.has(NoteKind::LinesLost);
-        let changes = order::changes(&lines);
-        let split = |Line { at_us, action, source, .. }| (Event { at_us, action }, source);
-        let (events, sources): (Vec<_>, _) = lines.into_iter().map(split).unzip();
+        header.incomplete |= !problems.is_empty() || NoteKind::LinesLost.is_among(&events);
         let mut recording = Self {
-            changes,
+            changes: order::changes(&events),
             first_panic: events
                 .iter()
                 .position(|it| matches!(it.action, Action::Crash { error: Some(_), .. })),
-            assertion_line: (origin.assertion.as_ref())
-                .and_then(|note| events.iter().position(|it| note.is_of(&it.action))),
+            assertion_line: events.iter().position(
+                |it| matches!(&it.action, Action::Note(note) if note.assertion.is_some()),
+            ),
             contents: Contents::new(&events, &header),
             header,
-            origin,
             events,
-            sources,
+            readys,
             flights,
-            notes,
             problems,
             clients: Clients::default(),
             findings: Vec::new(),
@@ -209,7 +182,6 @@ impl Recording {
             is_staged: false,
             coverage: Coverage::default(),
             stall: None,
-            wrong_messages: WrongMessages::default(),
             raftstore_lines: Vec::new(),
         };
         recording.raftstore_lines = raftstore::find_lines(&recording);
@@ -231,7 +203,6 @@ impl Recording {
     /// Finds the violations, the stall and the wrong messages, in place of any earlier ones.
     fn judge(&mut self) {
         let breaches;
-        self.wrong_messages = WrongMessages::default();
         (self.findings, breaches, self.is_staged) = checks::judge(self);
         self.coverage = Coverage::new(self);
         self.stall = Stall::find(self);
@@ -239,15 +210,9 @@ impl Recording {
         self.violations = self.findings.iter().map(|found| found.violation.clone()).collect();
     }
 
-    fn judged_again_with(self, note: Line) -> Self {
-        let Self { header, origin, events, sources, notes, problems, .. } = self;
-        let line = |(event, source): (Event, _)| Line {
-            source,
-            note: notes.of(&event.action),
-            ..event.into()
-        };
-        let lines = [note].into_iter().chain(events.into_iter().zip(sources).map(line));
-        Self::of_lines(header, origin, lines.collect(), problems)
+    fn judged_again_with(mut self, note: Event) -> Self {
+        self.events.insert(0, note);
+        Self::of_file(self.header, self.events, self.readys, self.problems)
     }
 
     fn course(&self) -> Course {
@@ -281,7 +246,6 @@ impl Recording {
     }
 
     /// Returns true if a test has impersonated a peer. The cluster of that test is not judged.
-    #[doc(hidden)]
     pub fn is_staged(&self) -> bool {
         self.is_staged
     }
@@ -298,11 +262,10 @@ impl Recording {
 
     /// Returns the text of the latest `Note` in the 200 lines before the world's event number
     /// `event`.
-    #[doc(hidden)]
     pub fn note_before(&self, event: u64) -> Option<&str> {
         let mut earlier = self.events[..self.lines_of(event).start].iter().rev().take(200);
         earlier.find_map(|event| match &event.action {
-            Action::Note { text } => Some(text.as_str()),
+            Action::Note(note) => Some(note.text.as_str()),
             _ => None,
         })
     }
@@ -313,13 +276,11 @@ impl Recording {
     }
 
     /// The moment after the last event.
-    #[doc(hidden)]
     pub fn end(&self) -> Moment {
         Moment { events: self.changes.len() as u64, at_us: self.end_us() }
     }
 
     /// The median time that a message takes.
-    #[doc(hidden)]
     pub fn usual_delay_us(&self) -> u64 {
         self.flights.usual_delay_us
     }
@@ -335,7 +296,6 @@ impl Recording {
     }
 
     /// The message of a flight in the world, with the number of its sender.
-    #[doc(hidden)]
     pub fn message(&self, flight: u64) -> Option<(u64, &Message)> {
         let (from, _, message) =
             self.events[self.flights.all.get(position(flight))?.send].action.sent()?;
@@ -343,7 +303,6 @@ impl Recording {
     }
 
     /// The request that a flight in the world answers.
-    #[doc(hidden)]
     pub fn request(&self, flight: u64) -> Option<&Message> {
         self.request_of(self.flights.all.get(position(flight))?)
     }
@@ -353,7 +312,6 @@ impl Recording {
     }
 
     /// The lines that the world's event with this number plays.
-    #[doc(hidden)]
     pub fn events_of(&self, event: u64) -> &[Event] {
         &self.events[self.lines_of(event)]
     }

@@ -1,24 +1,37 @@
 //! What a recorder says about its own recording.
 //!
-//! A note's `kind` decides its effect on the verdict, and its text is only shown. Recorders up to
-//! version 0.3.0 wrote no kind, so their sentences are listed here.
+//! A note's `kind` decides its effect on the verdict, and its text is only shown.
 
-use std::collections::BTreeMap;
-
+use super::assertion::Assertion;
 use super::raftstore_rule::RaftstoreRule;
-use super::{Action, Line};
+use super::ready::Culprit;
+use super::{Action, Event};
 
 /// A recorder begins its notes with this. Other notes tell what a test does.
 pub(super) const PREFIX: &str = "Recorder: ";
 
-const RELEASED_SENTENCES: [(&str, NoteKind); 3] = [
+/// The notes in recordings up to 0.3.0 have no `kind`, and begin with these words.
+const SENTENCES_WITHOUT_KIND: [(&str, NoteKind); 3] = [
     ("the named field is missing", NoteKind::Unread),
     ("logs are not read after", NoteKind::LogsUnread),
     ("the recording is full", NoteKind::LinesLost),
 ];
 
+/// A text for the reader, and what a recorder adds to it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Note {
+    /// What the reader sees.
+    pub text: String,
+    /// None if a test or a peer has written the note.
+    pub(super) kind: Option<NoteKind>,
+    /// What the violation of a rule of the raftstore points to.
+    pub(super) culprit: Option<Culprit>,
+    /// What has led to the failure of a unit test.
+    pub(super) assertion: Option<Assertion>,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum NoteKind {
+pub(super) enum NoteKind {
     /// No effect on the verdict.
     Remark,
     /// A part of the state that rules need is not read.
@@ -74,50 +87,27 @@ impl NoteKind {
         own.or_else(|| RaftstoreRule::named(word).map(Self::Violation))
     }
 
-    fn of_released_sentence(text: &str) -> Option<Self> {
+    pub(super) fn of_sentence(text: &str) -> Option<Self> {
         let sentence = text.strip_prefix(PREFIX)?;
-        let known = RELEASED_SENTENCES.iter().find(|(start, _)| sentence.starts_with(start));
+        let known = SENTENCES_WITHOUT_KIND.iter().find(|(start, _)| sentence.starts_with(start));
         Some(known.map_or(Self::Remark, |(_, kind)| *kind))
+    }
+
+    /// Returns true if one of the events is a note of this kind.
+    pub(super) fn is_among(self, events: &[Event]) -> bool {
+        events.iter().any(|event| event.action.note_kind() == Some(self))
     }
 }
 
-/// The kinds of a recording's notes, by their texts. The released [`Action::Note`] cannot get a field.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct NoteKinds(BTreeMap<String, NoteKind>);
-
-impl NoteKinds {
-    pub(super) fn new(lines: &[Line]) -> Self {
-        let mut kinds = BTreeMap::new();
-        for line in lines {
-            if let Action::Note { text } = &line.action
-                && let Some(kind) = line.note.or_else(|| NoteKind::of_released_sentence(text))
-            {
-                kinds.insert(text.clone(), kind);
-            }
+/// Removes the facts that the recorder has taken back, so that they accuse nobody.
+pub(super) fn drop_misread(events: &mut Vec<Event>) {
+    if !NoteKind::LogsMisread.is_among(events) {
+        return;
+    }
+    events.retain_mut(|event| {
+        if let Action::State { state, .. } = &mut event.action {
+            state.commit = None;
         }
-        Self(kinds)
-    }
-
-    /// None if the action is not a recorder's note.
-    pub(super) fn of(&self, action: &Action) -> Option<NoteKind> {
-        let Action::Note { text } = action else { return None };
-        self.0.get(text).copied()
-    }
-
-    pub(super) fn has(&self, kind: NoteKind) -> bool {
-        self.0.values().any(|known| *known == kind)
-    }
-
-    /// Removes the facts that the recorder has taken back, so that they accuse nobody.
-    pub(super) fn drop_misread(&self, lines: &mut Vec<Line>) {
-        if !self.has(NoteKind::LogsMisread) {
-            return;
-        }
-        lines.retain_mut(|line| {
-            if let Action::State { state, .. } = &mut line.action {
-                state.commit = None;
-            }
-            !matches!(line.action, Action::Log { .. } | Action::Snapshot { .. })
-        });
-    }
+        !matches!(event.action, Action::Log { .. } | Action::Snapshot { .. })
+    });
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::ready::RecordedReady;
-use super::{Action, Header, Line, PEERS_MAX, Problem, Vote};
+use super::{Action, Event, Header, PEERS_MAX, Problem, Vote};
 use crate::scenario::RUN_US_MAX;
 use crate::sorting;
 
@@ -15,14 +15,14 @@ const NUMBER_MAX: u64 = 1 << 53;
 const START_US_MAX: u64 = 10_000_000;
 
 /// Sorts the events by time. Events with the same time keep their order.
-pub(super) fn sort(events: &mut [Line]) {
+pub(super) fn sort(events: &mut [Event]) {
     sorting::sort_by_key(events, |event| event.at_us);
 }
 
 /// Sorts the events, and drops events whose times or numbers are out of range. The Readys stay on
 /// the clock of the events.
 pub(super) fn keep_in_range(
-    events: &mut Vec<Line>,
+    events: &mut Vec<Event>,
     readys: &mut [RecordedReady],
 ) -> Option<Problem> {
     sorting::sort_by_key(readys, |ready| ready.at_us);
@@ -65,7 +65,7 @@ fn largest_number(action: &Action) -> Option<u64> {
 
 /// Lists the peers in the header, in ascending order. Drops the peers beyond [`PEERS_MAX`], and
 /// their events.
-pub(super) fn list_peers(header: &mut Header, events: &mut Vec<Line>) -> Option<Problem> {
+pub(super) fn list_peers(header: &mut Header, events: &mut Vec<Event>) -> Option<Problem> {
     let mut all = BTreeSet::new();
     all.extend(header.peers.iter().copied().chain(events.iter().flat_map(named_peers)));
     header.peers = all.iter().copied().take(PEERS_MAX).collect();
@@ -85,7 +85,7 @@ pub(super) fn list_peers(header: &mut Header, events: &mut Vec<Line>) -> Option<
     too_many.then_some(Problem::TooManyPeers { peers: all.len() as u64 })
 }
 
-fn named_peers(event: &Line) -> impl Iterator<Item = u64> {
+fn named_peers(event: &Event) -> impl Iterator<Item = u64> {
     let receiver = match &event.action {
         Action::Send { message, .. } => Some(message.to),
         _ => None,
@@ -95,8 +95,8 @@ fn named_peers(event: &Line) -> impl Iterator<Item = u64> {
 
 /// The position of the first line of each change. A change consists of the lines that one peer
 /// writes at one time after one input. A line without a peer is a change of its own.
-pub(super) fn changes(events: &[Line]) -> Vec<usize> {
-    let continues = |earlier: &Line, event: &Line| {
+pub(super) fn changes(events: &[Event]) -> Vec<usize> {
+    let continues = |earlier: &Event, event: &Event| {
         let is_input = matches!(
             event.action,
             Action::Start { .. } | Action::Crash { .. } | Action::Receive { .. }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use raft_core::{EntryId, StateRole};
 
 use super::note::NoteKind;
-use super::{Action, Entry, RecordedLog, Recording, State, Vote};
+use super::{Action, Entry, RecordedLog, State, Vote};
 
 /// A peer at one moment of a recording.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -61,10 +61,10 @@ impl RecordedPeer {
 
     /// Follows a line without a peer. After a recorder has given up on the logs, the entries that
     /// it has written may be outdated.
-    pub(super) fn follow_cluster(&mut self, action: &Action, recording: &Recording) {
+    pub(super) fn follow_cluster(&mut self, action: &Action) {
         match action {
             Action::Case => *self = Self::default(),
-            _ if recording.notes.of(action) == Some(NoteKind::LogsUnread) => {
+            _ if action.note_kind() == Some(NoteKind::LogsUnread) => {
                 (self.log, self.state.commit) = (RecordedLog::default(), None);
             }
             _ => {}

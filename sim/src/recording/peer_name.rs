@@ -29,7 +29,7 @@ pub struct PeerName {
 impl Notation {
     /// The notation of the file from which `recording` was made.
     pub fn of(recording: &Recording) -> Self {
-        if recording.origin.doubts.contains_key(ETCD_LOG) {
+        if recording.header.doubts.contains_key(ETCD_LOG) {
             Self::Hexadecimal
         } else {
             Self::Decimal

@@ -22,7 +22,7 @@ pub struct RaftstoreFinding<'a> {
     pub facts: &'a str,
     /// The user's line that did it.
     pub quote: Option<Quote>,
-    /// The user's number of the peer. Version 0.4.0 did not record it.
+    /// The user's number of the peer. A recording of 0.4.0 lacks it.
     pub peer: Option<u64>,
     /// If one call did it: its Ready, and its position among the phases.
     pub phase: Option<(&'a RecordedReady, usize)>,
@@ -46,13 +46,12 @@ impl RaftstoreFinding<'_> {
 /// The violations of the raftstore's rules, in the order of time.
 pub fn raftstore_findings(recording: &Recording) -> Vec<RaftstoreFinding<'_>> {
     let finding = |&(line, rule): &(usize, RaftstoreRule)| {
-        let Action::Note { text } = &recording.events[line].action else { return None };
+        let Action::Note(note) = &recording.events[line].action else { return None };
         let (moment, quote) = (recording.moment_of(line), recording.quote(line));
-        let readys = &recording.origin.readys;
-        let culprit = readys.culprits.get(text).filter(|it| recording.id_of(it.peer) != 0);
+        let culprit = note.culprit.filter(|it| recording.id_of(it.peer) != 0);
         let (peer, phase) =
-            (culprit.map(|it| it.peer), culprit.and_then(|it| readys.phase_of(*it)));
-        Some(RaftstoreFinding { rule, moment, facts: text, quote, peer, phase })
+            (culprit.map(|it| it.peer), culprit.and_then(|it| it.phase_in(&recording.readys)));
+        Some(RaftstoreFinding { rule, moment, facts: &note.text, quote, peer, phase })
     };
     recording.raftstore_lines.iter().filter_map(finding).collect()
 }
@@ -61,7 +60,7 @@ pub fn raftstore_findings(recording: &Recording) -> Vec<RaftstoreFinding<'_>> {
 pub(super) fn find_lines(recording: &Recording) -> Vec<(usize, RaftstoreRule)> {
     let mut lines: Vec<(usize, RaftstoreRule)> = Vec::new();
     for (line, event) in recording.events.iter().enumerate() {
-        if let Some(NoteKind::Violation(rule)) = recording.notes.of(&event.action)
+        if let Some(NoteKind::Violation(rule)) = event.action.note_kind()
             && lines.iter().all(|(_, known)| *known != rule)
         {
             lines.push((line, rule));
@@ -74,13 +73,13 @@ pub(super) fn find_lines(recording: &Recording) -> Vec<(usize, RaftstoreRule)> {
 pub fn last_timeout(recording: &Recording) -> Option<&str> {
     recording.test_result().filter(|(passed, _)| !passed)?;
     let mut actions = recording.events.iter().rev().map(|event| &event.action);
-    match actions.find(|action| recording.notes.of(action) == Some(NoteKind::GivesUp))? {
-        Action::Note { text } => Some(text),
+    match actions.find(|action| action.note_kind() == Some(NoteKind::GivesUp))? {
+        Action::Note(note) => Some(&note.text),
         _ => None,
     }
 }
 
 /// The id of the region that the recording shows, if a raftstore ran.
 pub fn region_of(recording: &Recording) -> Option<u64> {
-    recording.origin.region
+    recording.header.region
 }

@@ -66,7 +66,7 @@ impl Recording {
 
     /// The last Ready of the peer's present life that ends before position `end`.
     fn last_ready(&self, peer: u64, end: usize) -> Option<&RecordedReady> {
-        let all = &self.origin.readys.all;
+        let all = &self.readys;
         let ended = &all[..all.partition_point(|ready| self.line_after(ready) <= end)];
         let ready = ended.iter().rfind(|ready| ready.peer == peer && !ready.is_outside)?;
         let mut since = self.events[self.line_after(ready)..end].iter().map(|event| &event.action);

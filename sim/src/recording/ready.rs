@@ -1,9 +1,7 @@
 //! The Readys of a recorded raftstore, with their phases in the order that the user's code took.
 //!
 //! A Ready is no event. It changes no peer, has no moment of its own, and no check sees it. So a
-//! recording plays and is judged alike with and without its Readys, also by versions that skip them.
-
-use std::collections::BTreeMap;
+//! recording plays and is judged alike with and without its Readys.
 
 use super::MessageType;
 
@@ -95,19 +93,11 @@ pub(super) struct Culprit {
     pub(super) phase: Option<(u64, usize)>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Readys {
-    /// In the order of time.
-    pub(super) all: Vec<RecordedReady>,
-    /// By the text of the note, because the released `Action::Note` cannot get a field.
-    pub(super) culprits: BTreeMap<String, Culprit>,
-}
-
-impl Readys {
-    /// None if the culprit names no phase, or if the run ended before its Ready was written.
-    pub(super) fn phase_of(&self, culprit: Culprit) -> Option<(&RecordedReady, usize)> {
-        let (number, position) = culprit.phase?;
-        let ready = self.all.iter().find(|it| (it.peer, it.number) == (culprit.peer, number))?;
+impl Culprit {
+    /// None if it names no phase, or if the run ended before its Ready was written.
+    pub(super) fn phase_in(self, readys: &[RecordedReady]) -> Option<(&RecordedReady, usize)> {
+        let (number, position) = self.phase?;
+        let ready = readys.iter().find(|it| (it.peer, it.number) == (self.peer, number))?;
         (position < ready.phases.len()).then_some((ready, position))
     }
 }

@@ -4,11 +4,8 @@
 //! `raft.go:318 AppendEntries`, and the places that called it. The header *quotes* the text of some
 //! places, so that the page can show them without the user's files.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use super::assertion::{AssertionNote, failed_assertion};
-use super::raftstore::{RaftstoreRule, raftstore_findings};
-use super::ready::Readys;
+use super::assertion::failed_assertion;
+use super::raftstore::raftstore_findings;
 use super::{Action, Event, Finding, MessageType, Recording, State, Symptom};
 use crate::invariants::Evidence;
 
@@ -16,53 +13,6 @@ use crate::invariants::Evidence;
 const LINES_AROUND: u64 = 2;
 /// A quoted line is cut after this many characters.
 pub(crate) const QUOTED_CHARS_MAX: usize = 200;
-
-/// The fields of a recording's first line that [`Header`](super::Header) does not have. Programs
-/// build a `Header` field by field, so it cannot grow.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Origin {
-    /// The Go package that ran.
-    pub(crate) package: String,
-    /// True if the run has faults that no line shows, such as a fast clock.
-    pub(crate) hidden_faults: bool,
-    /// The stage that a Raft which is being written has reached.
-    pub(crate) stage: Option<u64>,
-    /// True if each sentence of the stages' tasks is binding, also where a breach does no harm.
-    pub(crate) tasks: bool,
-    /// True if no clock is fast or slow, and no disk is slow. Only then times prove anything.
-    pub(crate) steady: bool,
-    /// True if the Raft cannot replicate yet.
-    pub(crate) elections_only: bool,
-    /// The reason why only a safety violation counts in this run, such as an interruption.
-    pub(crate) set_aside: Option<String>,
-    /// The cause for which the recording was saved.
-    pub(crate) cause: Option<String>,
-    /// The position of that cause among the findings, if it is one.
-    pub(crate) finding: Option<usize>,
-    /// The region of TinyKV's raftstore that the recording shows.
-    pub(crate) region: Option<u64>,
-    /// The rules of the raftstore that its recorder has judged in the run.
-    pub(crate) raftstore_rules: BTreeSet<RaftstoreRule>,
-    /// True if the test has failed, and nothing ties that to this region.
-    pub(crate) fails_elsewhere: bool,
-    /// For a plain log: how many of its lines the patterns understood, and how many it has.
-    pub(crate) understood: Option<[u64; 2]>,
-    /// For a plain log: what was guessed while it was read, each with its first `file:number`.
-    pub(crate) doubts: BTreeMap<String, String>,
-    /// The texts of lines, by `file:number`.
-    pub(crate) quotes: BTreeMap<String, String>,
-    /// The Readys of a raftstore. Each has a line of its own.
-    pub(crate) readys: Readys,
-    /// The first failed assertion of a unit test. It is written with its note.
-    pub(crate) assertion: Option<AssertionNote>,
-}
-
-impl Origin {
-    /// Returns true if the peers have reported the run themselves, by the peer protocol.
-    pub(crate) fn is_of_driver(&self) -> bool {
-        self.hidden_faults && self.understood.is_none()
-    }
-}
 
 /// The line that did something.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -179,7 +129,7 @@ impl Subject {
 impl Recording {
     /// The source of the event at this position.
     pub(crate) fn quote(&self, line: usize) -> Option<Quote> {
-        self.quote_of(self.sources.get(line)?.as_deref()?)
+        self.quote_of(self.events.get(line)?.source.as_deref()?)
     }
 
     pub(super) fn quote_of(&self, source: &[Box<str>]) -> Option<Quote> {
@@ -190,7 +140,7 @@ impl Recording {
             functions.filter(|name| !name.is_empty()).map(String::from).collect();
         functions.dedup();
         let mut quote = Quote { file: file.into(), number, functions, around: Vec::new() };
-        let text = |at| Some((at, self.origin.quotes.get(&format!("{file}:{at}"))?.clone()));
+        let text = |at| Some((at, self.header.quotes.get(&format!("{file}:{at}"))?.clone()));
         quote.around = quote.numbers().filter_map(text).collect();
         Some(quote)
     }
@@ -200,7 +150,7 @@ impl Recording {
         if let Some(fault) = self.fault_behind(finding) {
             return fault.sources[which];
         }
-        if let Some(message) = self.wrong_messages.alone_as(finding) {
+        if let Some(message) = finding.own_message() {
             return [Some(message.send), Some(message.line).filter(|it| *it != message.send)]
                 [which];
         }
@@ -214,7 +164,7 @@ impl Recording {
             }
             // A message without a source must not hide the line that set the vote.
             let is_silent = matches!((subject, action), (Subject::Vote, Action::Send { .. }))
-                && self.sources[line].is_none();
+                && self.events[line].source.is_none();
             if subject.is_changed_by(action, state) && !is_silent {
                 found = Some(line);
             }
@@ -240,15 +190,9 @@ pub fn quotes_of(recording: &Recording, finding: &Finding) -> [Option<Quote>; 2]
 
 /// Names the package that ran, and quotes the lines that the verdict points to. `read` returns the
 /// text of a file. The rest of the user's code stays out of the recording, which may be shared.
-///
-/// Returns a line that adds the same to the recording's file.
-pub fn add_quotes(
-    recording: &mut Recording,
-    package: &str,
-    read: &dyn Fn(&str) -> Option<String>,
-) -> String {
+pub fn add_quotes(recording: &mut Recording, package: &str, read: &dyn Fn(&str) -> Option<String>) {
     let of_findings = recording.findings.iter().flat_map(|it| quotes_of(recording, it)).flatten();
-    let of_messages = recording.wrong_messages.all().filter_map(|it| it.quote(recording));
+    let of_messages = recording.wrong_messages().filter_map(|it| it.quote(recording));
     let of_findings = of_findings.chain(of_messages);
     let rows = recording.stall.iter().flat_map(|stall| &stall.rows);
     let of_raftstore = raftstore_findings(recording).into_iter().filter_map(|it| it.quote);
@@ -263,9 +207,8 @@ pub fn add_quotes(
         let wanted = |(number, _): &(u64, &str)| quote.numbers().any(|it| it == *number);
         for (number, line) in (1..).zip(text.lines()).filter(wanted) {
             let line = line.chars().take(QUOTED_CHARS_MAX).collect();
-            recording.origin.quotes.insert(format!("{}:{number}", quote.file), line);
+            recording.header.quotes.insert(format!("{}:{number}", quote.file), line);
         }
     }
-    recording.origin.package = package.into();
-    recording.origin.to_string()
+    recording.header.package = package.into();
 }

@@ -17,7 +17,7 @@ pub struct Step<'a> {
 impl Recording {
     fn step(&self, position: usize) -> Option<Step<'_>> {
         let number = |place: &str| place.rsplit_once(':')?.1.split(' ').next()?.parse().ok();
-        let places = self.sources.get(position)?.as_deref()?;
+        let places = self.events.get(position)?.source.as_deref()?;
         let lines: Vec<u64> = places.iter().filter_map(|place| number(place)).collect();
         (!lines.is_empty()).then(|| Step { event: &self.events[position], lines })
     }
@@ -40,17 +40,18 @@ pub fn last_steps(recording: &Recording, event: u64, peer: Option<u64>) -> Vec<S
     let (events, now) = (&recording.events, recording.lines_of(event));
     let actor = |at: usize| match &events[at].action {
         // This is what a peer has printed.
-        Action::Note { text } => text.strip_prefix("peer ")?.split_once(':')?.0.parse().ok(),
+        Action::Note(note) => note.text.strip_prefix("peer ")?.split_once(':')?.0.parse().ok(),
         action => action.peer(),
     };
     let first = if peer.is_some() { now.end.saturating_sub(LOOK_BACK) } else { now.start };
-    let is_wanted =
-        |at: &usize| recording.sources[*at].is_some() && (peer.is_none() || actor(*at) == peer);
+    let is_wanted = |at: &usize| {
+        recording.events[*at].source.is_some() && (peer.is_none() || actor(*at) == peer)
+    };
     let Some(last) = (first..now.end).rfind(is_wanted).filter(|_| event > 0) else {
         return Vec::new();
     };
     let belongs = |at: &usize| {
-        let Event { at_us, action } = &events[*at];
+        let Event { at_us, action, .. } = &events[*at];
         let is_input = matches!(action, Action::Receive { .. } | Action::Start { .. });
         *at_us == events[last].at_us && !is_input && actor(*at) == actor(last)
     };

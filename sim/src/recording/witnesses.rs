@@ -19,10 +19,10 @@ use raft_core::{EntryId, StateRole};
 
 use super::checks::HIDDEN_ENTRIES_MAX;
 use super::course::Course;
-use super::note::{self, NoteKind};
+use super::note::{self, Note, NoteKind};
 use super::{
-    Action, Content, Line, Message, MessageType, Observation, RecordedLog, RecordedPeer, Recording,
-    Symptom, position,
+    Action, Content, Event, Message, MessageType, Observation, RecordedLog, RecordedPeer,
+    Recording, Symptom, position,
 };
 
 /// The parts of the reading, with their keys in `raft-sim.fields`.
@@ -39,11 +39,11 @@ pub(super) fn are_needed(recording: &Recording) -> bool {
 }
 
 /// Returns the note that takes the reading back, if the witnesses contradict a guess in it.
-pub(super) fn objection(recording: &Recording) -> Option<Line> {
+pub(super) fn objection(recording: &Recording) -> Option<Event> {
     let mut witnesses = Witnesses::new(recording, Guessed::of(recording));
     let refuting = (1..=recording.end().events).find(|event| witnesses.refute_at(*event));
     let at_us = recording.events_of(refuting.or_else(|| witnesses.unconfirmed())?)[0].at_us;
-    let guessed = FIELDS.iter().filter(|(named, _)| !recording.notes.has(*named));
+    let guessed = FIELDS.iter().filter(|(named, _)| !named.is_among(&recording.events));
     let lines = Vec::from_iter(guessed.map(|(_, key)| format!("`{key} = NAME`"))).join(", ");
     // The text is the same for all runs, so that a search says it once.
     let text = format!(
@@ -52,7 +52,8 @@ pub(super) fn objection(recording: &Recording) -> Option<Line> {
          your raft.go: {lines}.",
         note::PREFIX
     );
-    Some(Line { note: Some(NoteKind::LogsMisread), ..Line::new(at_us, Action::Note { text }) })
+    let note = Note { text, kind: Some(NoteKind::LogsMisread), ..Note::default() };
+    Some(Event::new(at_us, Action::Note(note.into())))
 }
 
 /// The parts of the reading that do not follow from named fields.
@@ -65,7 +66,8 @@ struct Guessed {
 
 impl Guessed {
     fn of(recording: &Recording) -> Self {
-        let [log, snapshot_index, commit] = FIELDS.map(|(named, _)| !recording.notes.has(named));
+        let [log, snapshot_index, commit] =
+            FIELDS.map(|(named, _)| !named.is_among(&recording.events));
         let mut actions = recording.events.iter().map(|event| &event.action);
         // A Raft without snapshots has no offset that the student could name.
         let offset =
@@ -130,7 +132,7 @@ impl<'a> Witnesses<'a> {
         let recording = self.recording;
         let first = &recording.events_of(event)[0].action;
         let Some(number) = first.peer() else {
-            if *first == Action::Case || recording.notes.of(first) == Some(NoteKind::LogsUnread) {
+            if *first == Action::Case || first.note_kind() == Some(NoteKind::LogsUnread) {
                 *self = Self::new(recording, self.guessed);
             }
             return false;

@@ -5,10 +5,9 @@ use std::fmt::{self, Display, Write as _};
 
 use raft_core::StateRole;
 
-use super::assertion::AssertionNote;
+use super::assertion::Assertion;
 use super::note::NoteKind;
 use super::ready::{Culprit, PhaseWork, RecordedDisk, RecordedPhase, RecordedReady};
-use super::source::Origin;
 use super::{
     Action, AnswerOutcome, Blockage, BytesIn, ClientAction, Entry, Event, Header, Message,
     Recording, RequestOp, State, VERSION, Vote,
@@ -122,7 +121,7 @@ fn fields(action: &Action) -> Fields {
             line("partition").json("groups", &list(groups, |group| list(group, u64::to_string)))
         }
         Action::Heal => line("heal"),
-        Action::Note { text } => line("note").text("text", Some(text)),
+        Action::Note(note) => line("note").text("text", Some(&note.text)),
         Action::Case => line("case"),
         Action::Expect { since_us, peers, command } => line("expect")
             .json("since", since_us)
@@ -196,7 +195,6 @@ fn ready_line(ready: &RecordedReady) -> String {
     let fields = Fields::default()
         .json("peer", &ready.peer)
         .text("do", Some("ready"))
-        // With these two, version 0.4.0 skips the line, and begins no new run at it.
         .json("recording", &VERSION)
         .json("counted", &false)
         .json("number", &ready.number)
@@ -212,7 +210,7 @@ fn places(source: &[Box<str>]) -> String {
     list(source, |place| quoted(place))
 }
 
-fn assertion(note: &AssertionNote) -> String {
+fn assertion(note: &Assertion) -> String {
     let facts = list(&note.facts, |fact| {
         let fields = Fields::default()
             .text("text", Some(&fact.text))
@@ -229,10 +227,26 @@ fn about(culprit: &Culprit) -> String {
     format!(r#"{{"peer":{}{}}}"#, culprit.peer, fields.0)
 }
 
+impl Event {
+    /// The line without the fields that only explain it, and that a recorder may learn to add.
+    pub(crate) fn bare_line(&self) -> String {
+        format!("{{\"at\":{}{}}}", self.at_us, fields(&self.action).0)
+    }
+}
+
 /// One line, without a line break.
 impl Display for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{{\"at\":{}{}}}", self.at_us, fields(&self.action).0)
+        let fields = match (&self.action, fields(&self.action)) {
+            (Action::Note(note), fields) => fields
+                .text("kind", note.kind.map(NoteKind::word))
+                .known("about", note.culprit.as_ref().map(about))
+                .known("assertion", note.assertion.as_ref().map(assertion)),
+            (Action::Blocked { own_lock, .. }, fields) => fields.flag("own_lock", *own_lock),
+            (_, fields) => fields,
+        };
+        let fields = fields.known("source", self.source.as_deref().map(places));
+        write!(f, "{{\"at\":{}{}}}", self.at_us, fields.0)
     }
 }
 
@@ -247,22 +261,6 @@ impl Header {
     fn line(&self, events: Option<usize>) -> String {
         let moment =
             self.open_at.map(|at| format!(r#"{{"events":{},"at_us":{}}}"#, at.events, at.at_us));
-        let fields = Fields::default()
-            .json("peers", &list(&self.peers, u64::to_string))
-            .text("made_by", Some(&*self.made_by).filter(|text| !text.is_empty()))
-            .text("test", Some(&*self.test).filter(|text| !text.is_empty()))
-            .flag("steps", self.steps)
-            .flag("members_change", self.members_change)
-            .flag("incomplete", self.incomplete)
-            .known("open_at", moment)
-            .known("events", events);
-        format!("{{\"recording\":{VERSION}{}}}", fields.0)
-    }
-}
-
-/// A further first line, without a line break.
-impl Display for Origin {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let quote =
             |(place, text): (&String, &String)| format!("{}:{}", quoted(place), quoted(text));
         let object = |texts: &BTreeMap<String, String>| {
@@ -271,6 +269,14 @@ impl Display for Origin {
         };
         let rules = Vec::from_iter(&self.raftstore_rules);
         let fields = Fields::default()
+            .json("peers", &list(&self.peers, u64::to_string))
+            .text("made_by", Some(&*self.made_by).filter(|text| !text.is_empty()))
+            .text("test", Some(&*self.test).filter(|text| !text.is_empty()))
+            .flag("steps", self.steps)
+            .flag("members_change", self.members_change)
+            .flag("incomplete", self.incomplete)
+            .known("open_at", moment)
+            .known("events", events)
             .text("package", Some(&*self.package).filter(|text| !text.is_empty()))
             .flag("hidden_faults", self.hidden_faults)
             .known("stage", self.stage)
@@ -286,7 +292,7 @@ impl Display for Origin {
             .known("understood", self.understood.map(|counts| list(&counts, u64::to_string)))
             .known("doubts", object(&self.doubts))
             .known("quotes", object(&self.quotes));
-        write!(f, "{{\"recording\":{VERSION}{}}}", fields.0)
+        format!("{{\"recording\":{VERSION}{}}}", fields.0)
     }
 }
 
@@ -294,26 +300,8 @@ impl Display for Origin {
 impl Display for Recording {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}", self.header.line(Some(self.events.len())))?;
-        if self.origin != Origin::default() {
-            writeln!(f, "{}", self.origin)?;
-        }
-        let readys = &self.origin.readys;
-        self.events.iter().zip(&self.sources).try_for_each(|(event, source)| {
-            let source = source.as_deref().map(places);
-            let note = self.origin.assertion.as_ref().filter(|it| it.is_of(&event.action));
-            let kind = self.notes.of(&event.action).map(NoteKind::word);
-            let about = match &event.action {
-                Action::Note { text } => readys.culprits.get(text).map(about),
-                _ => None,
-            };
-            let fields = fields(&event.action)
-                .text("kind", kind)
-                .known("about", about)
-                .known("assertion", note.map(assertion))
-                .known("source", source);
-            writeln!(f, "{{\"at\":{}{}}}", event.at_us, fields.0)
-        })?;
-        readys.all.iter().try_for_each(|ready| writeln!(f, "{}", ready_line(ready)))
+        self.events.iter().try_for_each(|event| writeln!(f, "{event}"))?;
+        self.readys.iter().try_for_each(|ready| writeln!(f, "{}", ready_line(ready)))
     }
 }
 

@@ -15,7 +15,7 @@
 use super::source::Quote;
 use super::stall::{Diagnosis, Stall};
 use super::{Action, Finding, MessageType, Recording, Symptom, stage};
-use crate::invariants::{Evidence, Violation};
+use crate::invariants::Evidence;
 use crate::scenario::moment::Moment;
 
 /// A wrong message explains a fact that follows within this time.
@@ -63,7 +63,7 @@ pub enum MessageRule {
 }
 
 impl MessageRule {
-    /// The symptoms that a breach can cause. The first stands for a breach that has caused none.
+    /// The symptoms that a breach can cause. The first is the one that the rule is there to prevent.
     #[rustfmt::skip]
     pub(super) fn symptoms(self) -> &'static [Symptom] {
         use Symptom::*;
@@ -124,7 +124,7 @@ impl WrongMessage {
 
     /// Returns false if a correct Raft may do the same.
     pub(crate) fn is_certain(&self, recording: &Recording) -> bool {
-        self.proof.is_some() || recording.origin.tasks
+        self.proof.is_some() || recording.header.tasks
     }
 
     /// The stage whose task has the rule.
@@ -168,53 +168,29 @@ impl WrongMessage {
     }
 }
 
-/// The wrong messages that a report tells.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct WrongMessages {
-    /// Those that explain a finding.
-    behind: Vec<(Violation, WrongMessage)>,
-    /// Those that are findings by themselves.
-    pub(super) alone: Vec<(Violation, WrongMessage)>,
-    pub(super) behind_stall: Option<WrongMessage>,
-}
-
-impl WrongMessages {
-    /// Chooses the first breach that explains each failure, and prefers the certain ones.
-    pub(super) fn explaining(recording: &Recording, breaches: &[WrongMessage]) -> Self {
-        let behind_stall = recording.stall.as_ref().and_then(|it| behind_stall(it, breaches));
-        let behind = recording.findings.iter().filter_map(|finding| {
+impl Recording {
+    /// Gives each failure the first breach that explains it, and prefers the certain ones.
+    pub(super) fn explain_by(&mut self, breaches: &[WrongMessage]) {
+        let behind_stall = self.stall.as_ref().and_then(|it| behind_stall(it, breaches));
+        for at in 0..self.findings.len() {
+            let finding = &self.findings[at];
+            let fitting = breaches.iter().filter(|it| it.explains(self, finding));
             let message = match finding.violation.evidence[0] {
                 Evidence::Healthy { .. } => behind_stall,
-                _ => {
-                    let fitting = breaches.iter().filter(|it| it.explains(recording, finding));
-                    fitting.min_by_key(|it| it.proof.is_none())
-                }
+                _ => fitting.min_by_key(|it| it.proof.is_none()),
             };
-            Some((finding.violation.clone(), message?.clone()))
-        });
-        Self { behind: behind.collect(), alone: Vec::new(), behind_stall: behind_stall.cloned() }
+            self.findings[at].wrong_message = message.cloned();
+        }
+        if let Some(stall) = &mut self.stall {
+            stall.wrong_message = behind_stall.cloned();
+        }
     }
 
-    pub(super) fn all(&self) -> impl Iterator<Item = &WrongMessage> {
-        self.behind.iter().chain(&self.alone).map(|(_, it)| it).chain(&self.behind_stall)
+    /// The wrong messages that a report tells.
+    pub(super) fn wrong_messages(&self) -> impl Iterator<Item = &WrongMessage> {
+        let of_findings = self.findings.iter().map(|it| &it.wrong_message);
+        of_findings.chain(self.stall.iter().map(|it| &it.wrong_message)).flatten()
     }
-
-    /// The wrong message that explains this finding.
-    pub(super) fn before(&self, finding: &Finding) -> Option<&WrongMessage> {
-        listed_for(&self.behind, finding)
-    }
-
-    /// The wrong message that this finding stands for.
-    pub(super) fn alone_as(&self, finding: &Finding) -> Option<&WrongMessage> {
-        listed_for(&self.alone, finding)
-    }
-}
-
-fn listed_for<'a>(
-    list: &'a [(Violation, WrongMessage)],
-    finding: &Finding,
-) -> Option<&'a WrongMessage> {
-    list.iter().find(|(violation, _)| *violation == finding.violation).map(|(_, it)| it)
 }
 
 /// A stall lasts, so its cause must still recur in its second half.
@@ -238,22 +214,8 @@ fn behind_stall<'a>(stall: &Stall, breaches: &'a [WrongMessage]) -> Option<&'a W
     alike.next().filter(|_| alike.next().is_some())
 }
 
-/// The wrong message that has caused a finding, or that the finding is about.
-pub fn wrong_message_behind<'a>(
-    recording: &'a Recording,
-    finding: &Finding,
-) -> Option<&'a WrongMessage> {
-    let messages = &recording.wrong_messages;
-    messages.before(finding).or(messages.alone_as(finding))
-}
-
-/// The wrong message that has caused the recording's stall.
-pub fn wrong_message_behind_stall(recording: &Recording) -> Option<&WrongMessage> {
-    recording.wrong_messages.behind_stall.as_ref()
-}
-
 /// The stage of the task that a finding breaks. None if it breaks an invariant.
 pub fn stage_of_broken_task(recording: &Recording, finding: &Finding) -> Option<u64> {
-    let message = recording.wrong_messages.alone_as(finding).filter(|_| recording.origin.tasks)?;
+    let message = finding.own_message().filter(|_| recording.header.tasks)?;
     Some(message.stage(recording))
 }

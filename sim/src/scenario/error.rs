@@ -14,7 +14,7 @@ pub enum ScenarioError {
     #[error("{what} is {value}, expected {min} to {max}")]
     Range {
         /// The setting.
-        what: &'static str,
+        what: Quantity,
         /// The value that it has.
         value: u64,
         /// The smallest legal value.
@@ -47,7 +47,7 @@ pub enum ScenarioError {
     },
     /// A text has invisible characters, or changes the direction of writing.
     #[error("{0} must be plain text")]
-    NoPlainText(&'static str),
+    NoPlainText(Quantity),
     /// No invariant has this name.
     #[error("unknown invariant {0:?}: expected an id such as I7 or L1")]
     NoRule(String),
@@ -76,12 +76,10 @@ pub enum ScenarioError {
 }
 
 impl ScenarioError {
-    /// Returns the quantity that is out of range or is not plain text. Use it to word the error in
-    /// another language. Returns none for all other errors.
+    /// The quantity that is out of range or is not plain text.
     pub fn quantity(&self) -> Option<Quantity> {
         let (Self::Range { what, .. } | Self::NoPlainText(what)) = self else { return None };
-        // The released variants hold only the name of the quantity, so search by name.
-        Quantity::ALL.iter().copied().find(|quantity| quantity.name() == *what)
+        Some(*what)
     }
 }
 
@@ -94,6 +92,6 @@ pub(crate) fn in_range(
     if (min..=max).contains(&value) {
         Ok(())
     } else {
-        Err(ScenarioError::Range { what: what.name(), value, min, max })
+        Err(ScenarioError::Range { what, value, min, max })
     }
 }

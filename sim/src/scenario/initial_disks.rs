@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bytes::Bytes;
 use raft_kv::{Batches, Engines, Key, MemEngine, WriteBatch};
 use serde::de::{Error as _, SeqAccess, Visitor};
 use serde::ser::SerializeSeq as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::input::base64;
 use crate::input::bounded;
 use crate::scenario::{HOUR_US, Quantity, STORES_MAX, ScenarioError, in_range};
 
@@ -131,8 +132,8 @@ impl Serialize for Records {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let mut list = to.serialize_seq(Some(self.0.len() * 2))?;
         for (key, value) in self.iter() {
-            list.serialize_element(&base64::encode(key))?;
-            list.serialize_element(&base64::encode(value))?;
+            list.serialize_element(&URL_SAFE_NO_PAD.encode(key))?;
+            list.serialize_element(&URL_SAFE_NO_PAD.encode(value))?;
         }
         list.end()
     }
@@ -155,7 +156,7 @@ impl<'de> Visitor<'de> for Pairs {
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut from: A) -> Result<Records, A::Error> {
         let bytes = |text: String| {
-            let bytes = base64::decode(&text);
+            let bytes = URL_SAFE_NO_PAD.decode(&text).ok();
             bytes.map(Bytes::from).ok_or_else(|| A::Error::custom("a record is not valid base64"))
         };
         let mut records = Vec::new();

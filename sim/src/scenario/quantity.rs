@@ -9,16 +9,11 @@ macro_rules! quantities {
             $(#[doc = concat!("“", $name, "”.")] $quantity,)+
         }
 
-        impl Quantity {
-            /// Every quantity.
-            pub const ALL: &[Self] = &[$(Self::$quantity),+];
-
-            /// The English name, which the text fields of the errors hold. Programs may compare it,
-            /// so it never changes.
-            pub fn name(self) -> &'static str {
-                match self {
+        impl std::fmt::Display for Quantity {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(match self {
                     $(Self::$quantity => $name,)+
-                }
+                })
             }
         }
     };
@@ -93,8 +88,7 @@ quantities! {
     TextOfStep "text of a step"
     Tick "tick"
     TimeOfCommand "time of a command"
-    // Version 0.1.0 has released this name.
-    TimeOfFilter "time of a rule"
+    TimeOfFilter "time of a filter"
     TimeOfMoment "time of a moment"
     TimeOfStep "time of a step"
     TimeOfStart "time of the start"
@@ -108,17 +102,4 @@ quantities! {
     NumberOfWords "number of words"
     SourceOfStep "source of a step"
     Word "word"
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::scenario::in_range;
-
-    #[test]
-    fn an_error_gives_back_its_quantity() {
-        for &quantity in Quantity::ALL {
-            assert_eq!(in_range(quantity, 2, 0, 1).unwrap_err().quantity(), Some(quantity));
-        }
-    }
 }

@@ -16,7 +16,6 @@ pub enum TextStyle {
 
 impl TextStyle {
     /// Returns `self`. The page's `Lang` has a method of the same name, so `say!` accepts both.
-    #[doc(hidden)]
     pub const fn text_style(self) -> Self {
         self
     }
@@ -74,7 +73,6 @@ impl TextStyle {
 ///
 /// The `match` has no fallback on purpose: with a new language, no text compiles until it is
 /// translated. The macro is exported only for the page.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! say {
     ($style:expr, &$english:expr, &$chinese:expr $(,)?) => {

@@ -13,16 +13,15 @@
 
 use std::collections::BTreeMap;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
-use raft_kv::Crc32;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use crate::input::base64;
 use crate::input::bounded;
 use crate::input::json::{self, JsonError, Value};
-use crate::input::text::{self, TextError};
 use crate::scenario::moment::{EVENTS_MAX, Moment};
 use crate::scenario::{Quantity, RUN_US_MAX, Scenario, ScenarioError, in_range};
 use crate::sharing::lesson::Lesson;
@@ -82,9 +81,6 @@ pub struct SharedRun {
 /// The reason why the content of a link or a file is not a run.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum ContentError {
-    /// The bytes are not text.
-    #[error(transparent)]
-    Text(#[from] TextError),
     /// The text is not JSON, or its fields are not those of a run.
     #[error(transparent)]
     Json(#[from] JsonError),
@@ -244,14 +240,10 @@ impl SharedRun {
     /// Reads a file that contains JSON or a link.
     ///
     /// # Errors
-    /// See [`from_text`](Self::from_text). Bytes that are not text are an error, too.
-    pub fn from_file(bytes: &[u8]) -> Result<Self, LinkError> {
-        // Allow twice the size before decoding, because UTF-16 needs two bytes for an ASCII
-        // character, and two more for the byte-order mark.
-        at_most(LinkError::FILE, bytes.len(), 2 * FILE_BYTES_MAX + 2)?;
-        let text = text::decode(bytes).map_err(|error| LinkError::Content(error.into()))?;
+    /// See [`from_text`](Self::from_text). The text may have at most [`FILE_BYTES_MAX`] bytes.
+    pub fn from_file(text: &str) -> Result<Self, LinkError> {
         at_most(LinkError::FILE, text.len(), FILE_BYTES_MAX)?;
-        Self::from_text(&text)
+        Self::from_text(text)
     }
 
     /// Reads the text of a file: JSON or a link.
@@ -274,9 +266,9 @@ impl SharedRun {
         // The page calls this with every frame, so a run that is too long must be refused quickly.
         at_most(LinkError::LINK, json.len(), LINK_JSON_BYTES_MAX)?;
         let deflated = compress_to_vec(json.as_bytes(), LEVEL);
-        let mut bytes = Crc32::of(&deflated).to_be_bytes().to_vec();
+        let mut bytes = crc32fast::hash(&deflated).to_be_bytes().to_vec();
         bytes.extend(deflated);
-        let mut link = base64::encode(&bytes);
+        let mut link = URL_SAFE_NO_PAD.encode(&bytes);
         link.insert(0, LINK_VERSION);
         at_most(LinkError::LINK, link.len(), LINK_BYTES_MAX)?;
         Ok(link)
@@ -296,10 +288,10 @@ impl SharedRun {
             LINK_VERSION => {}
             other => return Err(LinkError::Version(other)),
         }
-        let bytes = base64::decode(rest.as_str()).ok_or(LinkError::Letters)?;
+        let bytes = URL_SAFE_NO_PAD.decode(rest.as_str()).map_err(|_| LinkError::Letters)?;
         let (checksum, deflated) =
             bytes.split_first_chunk::<CHECKSUM_BYTES>().ok_or(LinkError::Checksum)?;
-        if Crc32::of(deflated) != u32::from_be_bytes(*checksum) {
+        if crc32fast::hash(deflated) != u32::from_be_bytes(*checksum) {
             return Err(LinkError::Checksum);
         }
         let inflated = decompress_to_vec_with_limit(deflated, INFLATED_BYTES_MAX);

@@ -1,6 +1,7 @@
 //! Sharing runs: links, files, lessons, traces and reports.
 
-pub(crate) mod lesson;
+pub mod csv;
+pub mod lesson;
 pub(crate) mod link;
 pub(crate) mod origin;
 pub mod report;

@@ -29,14 +29,14 @@ mod branch;
 mod branching;
 mod checkpoints;
 mod chunked_list;
-pub(crate) mod comparison;
+pub mod comparison;
 pub(crate) mod gesture;
 pub(crate) mod phases;
 mod previous;
 mod records;
 mod tape;
 mod tape_writer;
-pub(crate) mod workload;
+pub mod workload;
 
 use raft_kv::Batches;
 
@@ -44,12 +44,8 @@ pub use self::branch::Branch;
 pub use self::branching::{BRANCHES_MAX, TimelineError};
 use self::checkpoints::{BranchSegment, Checkpoint, Checkpoints, View, gap, spacing};
 pub use self::records::{EventRow, Fate, FlightRow, Leadership, Mark, MarkKind, TermRow};
-// `Reign` is the name of `Leadership` in version 0.1.0. Programs for that version import it from
-// this module.
-#[doc(no_inline)]
-pub use self::records::Leadership as Reign;
 pub use self::tape::{ROWS_MAX, Tape};
-pub use crate::scenario::moment::Moment;
+use crate::scenario::moment::Moment;
 use crate::scenario::values::long_bytes;
 use crate::scenario::{COMMANDS_MAX, Scenario, TimedCommand};
 use crate::world::World;

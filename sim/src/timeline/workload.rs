@@ -4,7 +4,7 @@
 //! it. No requests are sent while the user looks at the past.
 //!
 //! ```
-//! use raft_sim::workload::{WorkloadSettings, Workloads};
+//! use raft_sim::timeline::workload::{WorkloadSettings, Workloads};
 //! use raft_sim::{Scenario, Timeline, World};
 //!
 //! let mut timeline = Timeline::new(World::new(&Scenario::new(1))?);

@@ -63,15 +63,8 @@ pub enum Effect {
 }
 
 impl Effect {
-    /// The effects that version 0.1.0 had. Programs written for that version rely on the array's
-    /// length, so newer effects are only in [`EVERY`](Self::EVERY).
-    pub const ALL: [Self; 19] = match Self::EVERY.first_chunk() {
-        Some(first) => *first,
-        None => panic!("effects are only added"),
-    };
-
     /// All effects.
-    pub const EVERY: [Self; 21] = [
+    pub const ALL: [Self; 21] = [
         Self::MessageLost,
         Self::MessageCopied,
         Self::SnapshotPiece,
@@ -99,7 +92,7 @@ impl Effect {
 /// Totals of what happened since the world began.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Counters {
-    effects: [u64; Effect::EVERY.len()],
+    effects: [u64; Effect::ALL.len()],
     messages: [u64; MESSAGES],
     /// The highest committed index so far.
     committed: u64,
@@ -125,7 +118,7 @@ impl Counters {
     /// The counters of a world whose log starts after this index.
     pub(crate) fn starting_after(committed: u64) -> Self {
         Self {
-            effects: [0; Effect::EVERY.len()],
+            effects: [0; Effect::ALL.len()],
             messages: [0; MESSAGES],
             committed,
             commits: 0,
@@ -237,7 +230,7 @@ mod tests {
 
     #[test]
     fn every_effect_has_a_place_of_its_own() {
-        for (at, effect) in Effect::EVERY.into_iter().enumerate() {
+        for (at, effect) in Effect::ALL.into_iter().enumerate() {
             assert_eq!(effect as usize, at, "{effect:?}");
         }
     }

@@ -88,7 +88,8 @@ fn a_workload_keeps_the_healing_last_and_begins_where_saved_disks_end() {
         r#"{"version":1,"seed":1,"peers":3,"commands":[{"at_us":3000000,"command":"heal_all"}]}"#;
     let loaded = run_with(&["workload", "-", "--out", file.to_str().unwrap()], healed);
     assert_eq!(loaded.code, 0, "{loaded:?}");
-    let written = SharedRun::from_file(&fs::read(&file).unwrap()).unwrap().scenario.commands;
+    let written =
+        SharedRun::from_file(&fs::read_to_string(&file).unwrap()).unwrap().scenario.commands;
     assert!(written.len() > 10 && written.last().unwrap().command == raft_sim::Command::HealAll);
 
     let link = include_str!("../../../tests/samples/0.1.0/disks.link").trim();
@@ -211,14 +212,14 @@ fn a_file_that_is_no_scenario_is_refused() {
         ("", "empty"),
         ("{}", "missing field"),
         (r#"{"version":1,"seed":1,"peers":3,"magic":1}"#, "unknown field"),
-        (r#"{"version":1,"seed":1,"peers":0}"#, Quantity::NumberOfPeers.name()),
+        (r#"{"version":1,"seed":1,"peers":0}"#, &Quantity::NumberOfPeers.to_string()),
         (r#"{"version":9,"seed":1,"peers":3}"#, "version 9"),
         (r#"{"version":0,"seed":1,"peers":3}"#, "version 0"),
         (r#"{"version":1,"seed":1,"peers":3,"bug":99}"#, "no bug 99"),
         (r#"{"version":1,"seed":1,"peers":3,"bug":47}"#, "bug 47 cannot"),
         (
             r#"{"version":1,"seed":1,"peers":3,"commands":[{"at_us":18446744073709551615,"command":"heal"}]}"#,
-            Quantity::TimeOfCommand.name(),
+            &Quantity::TimeOfCommand.to_string(),
         ),
     ] {
         let refused = read(text);

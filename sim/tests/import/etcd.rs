@@ -4,7 +4,8 @@
 use std::sync::Arc;
 
 use raft_sim::World;
-use raft_sim::recording::{Action, Problem, Recording, Symptom, import};
+use raft_sim::log_import;
+use raft_sim::recording::{Action, Problem, Recording, Symptom};
 
 const TRACE: &str = include_str!("etcd.ndjson");
 
@@ -22,7 +23,7 @@ fn lines_where(keep: impl Fn(usize, &str) -> bool) -> String {
 
 #[test]
 fn logs_follow_from_appends_and_snapshots() {
-    let recording = import::read(TRACE).unwrap();
+    let recording = log_import::read(TRACE).unwrap();
     assert_eq!((recording.problems(), recording.findings()), (&[][..], &[][..]));
     assert!(!recording.header().members_change && !recording.header().steps);
     let crash = Action::Crash { peer: 1, error: None };
@@ -34,12 +35,12 @@ fn logs_follow_from_appends_and_snapshots() {
 fn entries_from_before_the_trace_are_unknown() {
     let later =
         lines_where(|_, line| !line.contains(r#"{"term":1"#) && !line.contains(r#""log":0"#));
-    assert_eq!(terms(import::read(&later).unwrap()), [[None, Some(3)]; 3]);
+    assert_eq!(terms(log_import::read(&later).unwrap()), [[None, Some(3)]; 3]);
 }
 
 #[test]
 fn a_second_leader_is_found() {
-    let recording = import::read(&TRACE.replace(r#""term":3"#, r#""term":2"#)).unwrap();
+    let recording = log_import::read(&TRACE.replace(r#""term":3"#, r#""term":2"#)).unwrap();
     assert!(recording.findings().iter().any(|found| found.symptom == Symptom::TwoLeaders));
 }
 
@@ -47,11 +48,17 @@ fn a_second_leader_is_found() {
 fn one_file_for_each_node_gives_the_same_recording() {
     let parts =
         [3, 1, 2].map(|id| lines_where(|_, line| line.contains(&format!(r#""nid":"{id}""#))));
-    assert!(import::are_parts(&[&parts[0], &parts[1], &parts[2]]));
-    assert!(!import::are_parts(&[&parts[0], &parts[0]]) && !import::are_parts(&[&parts[0], TRACE]));
-    assert_eq!(import::read(&parts.join("a line of the application\n")), import::read(TRACE));
+    assert!(log_import::are_parts(&[&parts[0], &parts[1], &parts[2]]));
+    assert!(
+        !log_import::are_parts(&[&parts[0], &parts[0]])
+            && !log_import::are_parts(&[&parts[0], TRACE])
+    );
+    assert_eq!(
+        log_import::read(&parts.join("a line of the application\n")),
+        log_import::read(TRACE)
+    );
     assert!(matches!(
-        import::read(&parts[0]).unwrap().problems(),
+        log_import::read(&parts[0]).unwrap().problems(),
         [Problem::NeverSent { count: 2 }]
     ));
 }
@@ -59,11 +66,11 @@ fn one_file_for_each_node_gives_the_same_recording() {
 #[test]
 fn any_line_may_be_missing_and_any_number_huge() {
     for lost in 0..TRACE.lines().count() {
-        import::read(&lines_where(|at, _| at != lost)).unwrap();
+        log_import::read(&lines_where(|at, _| at != lost)).unwrap();
     }
     for field in ["log", "index", "entries", "commit", "term"] {
         let huge = TRACE.replace(&format!("\"{field}\":4"), &format!("\"{field}\":{}", u64::MAX));
-        import::read(&huge).unwrap();
+        log_import::read(&huge).unwrap();
     }
 }
 
@@ -81,12 +88,12 @@ fn times_may_be_milliseconds() {
     let lines = (0..).zip(TRACE.lines()).map(|(at, line)| {
         format!("{{\"ts\":{},{}\n", 1_750_000_000_000_u64 + 2 * at, line.split_once(',').unwrap().1)
     });
-    assert_eq!(import::read(&lines.collect::<String>()), import::read(TRACE));
+    assert_eq!(log_import::read(&lines.collect::<String>()), log_import::read(TRACE));
 }
 
 #[test]
 fn an_unknown_event_is_reported() {
-    let recording = import::read(&TRACE.replacen("InitState", "Init", 1)).unwrap();
+    let recording = log_import::read(&TRACE.replacen("InitState", "Init", 1)).unwrap();
     assert!(matches!(recording.problems(), [Problem::Damaged { count: 1, .. }]));
 }
 
@@ -98,8 +105,8 @@ fn line(name: &str, term: u64, log: u64) -> String {
 #[test]
 fn a_trace_may_begin_late_in_a_file() {
     let late = "the application starts\n".repeat(1_500) + TRACE;
-    assert!(import::is_recording(&late));
-    assert_eq!(import::read(&late), import::read(TRACE));
+    assert!(log_import::is_recording(&late));
+    assert_eq!(log_import::read(&late), log_import::read(TRACE));
 }
 
 #[test]
@@ -109,7 +116,9 @@ fn a_log_that_jumps_derives_a_bounded_number_of_entries() {
         Action::Log { entries, .. } => entries.len(),
         _ => 0,
     };
-    assert!(import::read(&trace).unwrap().events().iter().map(entries).sum::<usize>() < 600_000);
+    assert!(
+        log_import::read(&trace).unwrap().events().iter().map(entries).sum::<usize>() < 600_000
+    );
 }
 
 #[test]
@@ -122,7 +131,7 @@ fn only_the_last_ready_before_a_crash_may_be_unwritten() {
         let start = line("InitState", 0, 0) + &line("BecomeFollower", 2, 0);
         let answer = line("SendAppendEntriesResponse", 3, 0).replace("}\n", answer) + "\n";
         let life = line("Ready", 2, 0) + &answer + &line("Ready", 3, 0).repeat(readies);
-        import::read(&(start.clone() + &life + &arrival + &start)).unwrap()
+        log_import::read(&(start.clone() + &life + &arrival + &start)).unwrap()
     };
     let sends =
         |recording: Recording| recording.events().iter().any(|it| it.action.sent().is_some());

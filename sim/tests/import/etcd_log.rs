@@ -1,7 +1,7 @@
 //! The ordinary log of etcd raft, under each logger.
 
 use raft_sim::internal::{propose_patterns, translate_logs};
-use raft_sim::recording::import::Patterns;
+use raft_sim::log_import::Patterns;
 use raft_sim::recording::{Recording, Symptom};
 
 use crate::import::logs::symptoms;

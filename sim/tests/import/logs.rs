@@ -3,7 +3,7 @@
 
 use raft_sim::TextStyle;
 use raft_sim::internal::{doubts_about, log_lines_of, quotes_of, translate_logs};
-use raft_sim::recording::import::Patterns;
+use raft_sim::log_import::Patterns;
 use raft_sim::recording::{Action, Recording, Symptom};
 
 const PATTERNS: &str = "\

@@ -1,6 +1,6 @@
 //! Patterns for plain logs.
 
-use raft_sim::recording::import::{LineMeaning, PatternProblem, Patterns};
+use raft_sim::log_import::{LineMeaning, PatternProblem, Patterns};
 use raft_sim::recording::{Action, Recording};
 
 /// A code block of the manual.
@@ -139,7 +139,7 @@ fn an_arrival_belongs_to_the_newest_departure_or_is_a_note() {
     let read = recording(patterns, "0 to 1\n0 to 1\n0 to 2\n1 from 0\n1 from 2");
     let [.., arrival, last] = read.events() else { unreachable!() };
     assert_eq!(arrival.action, Action::Receive { peer: 1, id: 2 });
-    assert_eq!(last.action, Action::Note { text: "1 from 2".into() });
+    assert_eq!(last.action, Action::note("1 from 2".into()));
 }
 
 #[test]

@@ -1,8 +1,9 @@
 //! Histories as JSON lines.
 
+use raft_sim::input::text::DecodedText;
 use raft_sim::linearizability::{
-    History, HistoryError, LINE_BYTES_MAX, LineError, Operation, Outcome, Verdict, check,
-    load_history, read_history, write_history,
+    FormatError, History, HistoryError, LINE_BYTES_MAX, LineError, Operation, Outcome, Verdict,
+    check, load_history, read_history, write_history,
 };
 
 use super::random::{Mix, Source};
@@ -33,7 +34,7 @@ fn a_written_history_can_be_read() {
             operations
         };
         assert_eq!(sorted(&read_history(&lines).unwrap()), sorted(&history));
-        assert_eq!(sorted(&load_history(lines.join("\n").as_bytes()).unwrap()), sorted(&history));
+        assert_eq!(sorted(&load(lines.join("\n").as_bytes())), sorted(&history));
     }
 }
 
@@ -125,11 +126,10 @@ fn a_hostile_file_is_refused_without_being_held() {
         "}]".repeat(10_000)
     );
     assert!(refused(&nested).starts_with("line 1: "));
-    let endless = std::io::BufReader::new(std::io::repeat(b'x'));
-    let error = load_history(endless).unwrap_err();
+    let error = try_load(&vec![b'x'; LINE_BYTES_MAX + 1]).unwrap_err();
     assert_eq!(error.line, 1);
     assert!(matches!(error.why, LineError::TooMuch { max: LINE_BYTES_MAX, .. }), "{error}");
-    let why = load_history(&b"\xff\xfe\n"[..]).unwrap_err().to_string();
+    let why = try_load(b"\xff\xfe\n").unwrap_err().to_string();
     assert!(why.starts_with("line 1: "), "{why}");
     assert!(refused(r#"{"process":-1,"type":"ok"}"#).starts_with("line 1: "));
     assert!(refused(r#"{"process":1,"type":"maybe"}"#).contains("unknown variant `maybe`"));
@@ -144,9 +144,12 @@ const EVENTS: [&str; 6] = [
     r#"{"process":1,"type":"ok","value":"10x","time":4000}"#,
 ];
 
+fn try_load(bytes: &[u8]) -> Result<History, FormatError> {
+    load_history(&DecodedText::decode(bytes).unwrap()).map(|(history, _)| history)
+}
+
 fn load(bytes: &[u8]) -> History {
-    load_history(bytes)
-        .unwrap_or_else(|error| panic!("{error}: {}", String::from_utf8_lossy(bytes)))
+    try_load(bytes).unwrap_or_else(|error| panic!("{error}: {}", String::from_utf8_lossy(bytes)))
 }
 
 #[test]
@@ -253,10 +256,18 @@ fn errors_name_the_line_and_the_field() {
     }
     let torn = [EVENTS[0], r#"{"process":1,"type":"ok","#, EVENTS[2], EVENTS[3]].join("\n");
     assert_mentions(&refused(&torn), &["line 3: ", "field name"]);
-    let latin = load_history(&b"{}\n{\"key\":\"Z\xfcrich\"}\n"[..]).unwrap_err().to_string();
+    let latin = try_load(b"{}\n{\"key\":\"Z\xfcrich\"}\n").unwrap_err().to_string();
     assert!(latin.starts_with("line 1: missing field"), "{latin}");
-    let latin = load_history(&b"\n{\"key\":\"Z\xfcrich\"}\n"[..]).unwrap_err().to_string();
-    assert_mentions(&latin, &["line 2: ", "UTF-8", "0xfc"]);
+    let latin = try_load(b"\n{\"key\":\"Z\xfcrich\"}\n").unwrap_err().to_string();
+    assert_mentions(&latin, &["line 2: ", "UTF-8"]);
+    let put = |value: &[u8]| {
+        [br#"{"process":1,"type":"invoke","f":"put","key":"k","value":""#, value, b"\"}"].concat()
+    };
+    assert!(try_load(&put("\u{fffd}".as_bytes())).is_ok() && try_load(&put(b"\xfc")).is_err());
+    assert!(
+        try_load(&[b"# Z\xfcrich\n", &put(b"v")[..]].concat()).is_ok(),
+        "only a comment is damaged"
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Histories in the text form of Jepsen's log.
 
-use raft_sim::linearizability::{Verdict, check, load_history, read_history};
+use raft_sim::input::text::DecodedText;
+use raft_sim::linearizability::{FormatError, History, Verdict, check, load_history, read_history};
 
 use crate::support::assert_mentions;
 
@@ -10,13 +11,13 @@ fn log(events: &str) -> String {
 }
 
 fn operations(text: &str) -> Vec<String> {
-    let history = load_history(text.as_bytes()).unwrap();
+    let history = load(&text).unwrap();
     assert_eq!(history, read_history(text.lines()).unwrap());
     history.operations().iter().map(ToString::to_string).collect()
 }
 
 fn refused(text: &str) -> String {
-    load_history(text.as_bytes()).unwrap_err().to_string()
+    load(&text).unwrap_err().to_string()
 }
 
 #[test]
@@ -56,7 +57,7 @@ fn a_log_means_the_same_as_its_events_in_edn() {
 fn a_write_that_timed_out_may_take_effect_and_one_that_failed_may_not() {
     for (end, is_legal) in [(":info :write :timed-out", true), (":fail :write 1 :refused", false)] {
         let text = log(&format!("0 :invoke :write 1\n0 {end}\n1 :invoke :read nil\n1 :ok :read 1"));
-        let verdict = check(&load_history(text.as_bytes()).unwrap());
+        let verdict = check(&load(&text).unwrap());
         assert_eq!(matches!(verdict, Verdict::Linearizable { .. }), is_legal, "{end}");
     }
 }
@@ -131,7 +132,7 @@ const EVENTS: [&str; 4] = [
 fn assert_read_of_4_is_found(text: &str) {
     for (text, is_legal) in [(text, false), (&text.replace("[0 4]", "[0 3]"), true)] {
         assert_eq!(operations(text).len(), 2, "{text}");
-        let verdict = check(&load_history(text.as_bytes()).unwrap());
+        let verdict = check(&load(&text).unwrap());
         assert_eq!(matches!(verdict, Verdict::Linearizable { .. }), is_legal, "{text}");
     }
 }
@@ -172,4 +173,8 @@ fn a_table_of_events_and_a_list_in_round_brackets_are_read() {
            :f :read :value [0 nil]}
           {:process 1 :type :ok :f :read :value [0 4]})",
     );
+}
+
+fn load(text: &str) -> Result<History, FormatError> {
+    load_history(&DecodedText::decode(text.as_bytes()).unwrap()).map(|(history, _)| history)
 }

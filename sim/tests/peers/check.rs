@@ -54,7 +54,7 @@ pub(super) fn assert_last_screen_fits(text: &str) -> &str {
 fn the_name_of_a_folder_stays_text_in_a_spreadsheet() {
     let text = Folder::new().run("check =1+1 a,\"b\nc d;@e", 3);
     let names = Vec::from_iter(text.lines().skip(1).map(|row| row.split_once(",none,").unwrap().0));
-    assert_eq!(names, ["'=1+1", "\"a,\"\"b c\"", "\"d;'@e\""]);
+    assert_eq!(names, ["'=1+1", "\"a,\"\"b c\"", "d;'@e"]);
 }
 
 #[test]
@@ -278,10 +278,12 @@ mod with_go {
     #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn the_causes_that_the_last_release_has_stored_are_recognised_and_can_be_fixed() {
-        let forgets = ("election.go", "args.CandidateId\n\t\trf.persist()", "args.CandidateId // lost");
+        let forgets =
+            ("election.go", "args.CandidateId\n\t\trf.persist()", "args.CandidateId // lost");
         let (last_term, wrong_term) = ("rf.entry(rf.lastIndex()).Term}", "rf.currentTerm - 1}");
         let lies = ("election.go", last_term, wrong_term);
-        for (name, edit) in [("vote-lost", forgets), ("wrong-last-log-term/sendRequestVote", lies)] {
+        for (name, edit) in [("vote-lost", forgets), ("wrong-last-log-term/sendRequestVote", lies)]
+        {
             let (folder, file) = (lab(&[edit]), format!("known/{}.json", name.replace('/', ".")));
             let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/samples/0.7.0");
             fs::create_dir_all(folder.file("recordings/known")).unwrap();

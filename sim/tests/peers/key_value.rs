@@ -4,7 +4,7 @@ use std::path::Path;
 
 use raft_labs::{ChildProgram, Lab, Service};
 use raft_sim::TextStyle::English;
-use raft_sim::foreign::{Defect, Directed, Plan, Program, Run};
+use raft_sim::checker::driver::{Defect, Directed, Plan, Program, Run};
 use raft_sim::internal::{Feature, advice_on, blame_for, needs_of};
 use raft_sim::recording::Symptom::{self, *};
 use serde_json::json;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raft_labs::{ChildProgram, Lab, Service};
-use raft_sim::foreign::{Defect, Directed, Plan, Program, Run};
+use raft_sim::checker::driver::{Defect, Directed, Plan, Program, Run};
 use raft_sim::internal::verdict::Verdict;
 use raft_sim::internal::{features_of, needs_of, scenarios_for};
 use raft_sim::recording::Symptom;

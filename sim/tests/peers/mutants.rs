@@ -5,8 +5,8 @@ use std::process::Command;
 use std::sync::Arc;
 
 use raft_labs::{ChildProgram, Lab, Service};
-use raft_sim::foreign::{Plan, Program, Run};
-use raft_sim::internal::{MessageRule, main_finding, scenarios_for, wrong_message_behind};
+use raft_sim::checker::driver::{Plan, Program, Run};
+use raft_sim::internal::{MessageRule, main_finding, scenarios_for};
 
 use crate::copy::copy_lab;
 use crate::peers::Folder;
@@ -62,7 +62,7 @@ fn first_failure(program: &Program, plans: impl Iterator<Item = Plan>) -> Option
 }
 
 fn rule_behind(run: &Run) -> Option<MessageRule> {
-    Some(wrong_message_behind(&run.recording, main_finding(&run.recording)?)?.rule)
+    Some(main_finding(&run.recording)?.wrong_message.as_ref()?.rule)
 }
 
 mod with_go {

@@ -2,7 +2,7 @@
 
 mod with_go {
     use raft_labs::{ChildProgram, Lab};
-    use raft_sim::foreign::{Plan, Program, Run};
+    use raft_sim::checker::driver::{Plan, Program, Run};
     use raft_sim::internal::quoted_facts;
     use raft_sim::internal::verdict::Cause;
 

@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use raft_labs::{ChildProgram, Lab};
-use raft_sim::foreign::{Plan, Program, Run};
+use raft_sim::checker::driver::{Plan, Program, Run};
 
 use crate::peers::{assert_check_quotes_as_play_does, assert_has, output};
 use crate::student::Student;

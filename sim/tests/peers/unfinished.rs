@@ -2,7 +2,7 @@
 
 mod with_go {
     use raft_labs::{ChildProgram, Lab};
-    use raft_sim::foreign::{Defect, Plan, Program, Run};
+    use raft_sim::checker::driver::{Defect, Plan, Program, Run};
     use raft_sim::internal::scenarios_for;
     use raft_sim::recording::{Action, Symptom};
 

@@ -10,7 +10,7 @@ use std::process::Command;
 use std::sync::Arc;
 
 use raft_labs::{ChildProgram, Lab};
-use raft_sim::foreign::{Plan, Program, Run};
+use raft_sim::checker::driver::{Plan, Program, Run};
 use raft_sim::internal::verdict::Verdict;
 
 use crate::peers::Folder;

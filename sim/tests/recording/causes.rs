@@ -1,6 +1,8 @@
 //! Which failures of many runs are listed, and in which order.
 
-use raft_sim::internal::verdict::{Cause, Causes, FailedRun, Failure, Group, Harm, TestFacts};
+use raft_sim::internal::verdict::{
+    Cause, Causes, FailedRun, Failure, Group, Harm, TestFacts, Verdict,
+};
 use raft_sim::internal::{is_saved_for_panic, opening_moment, read_recorded};
 use raft_sim::recording::Recording;
 
@@ -143,4 +145,17 @@ fn a_harmless_message_before_a_finding_makes_no_cause_of_its_own() {
         1 receive id=20; send id=21 to=0 type='append_response' answers=20 reject=false";
     let commit = "0 state commit=2";
     assert_eq!(listed(&[&[entry, habit, commit], &[entry, commit]]), [(Harm::Latent, 2)]);
+}
+
+#[test]
+fn notes_with_the_same_text_keep_their_kinds() {
+    let (lost, remark) =
+        ("- note text='disk' kind='lines_lost'", "- note text='disk' kind='remark'");
+    let exit_codes = [&[remark][..], &[lost, remark], &[remark, lost]].map(|notes| {
+        let recording = judged(notes, None).0;
+        let saved = Recording::read(&recording.to_string()).unwrap();
+        assert_eq!(saved.events(), recording.events());
+        Verdict::of(&recording).exit_code()
+    });
+    assert_eq!(exit_codes, [0, 3, 3]);
 }

@@ -2,10 +2,7 @@
 
 use raft_sim::TextStyle::{Chinese, English};
 use raft_sim::internal::MessageRule::{self, *};
-use raft_sim::internal::{
-    advice_on, is_harmless, main_finding, quoted_facts, wrong_message_behind,
-    wrong_message_behind_stall,
-};
+use raft_sim::internal::{advice_on, is_harmless, main_finding, quoted_facts};
 use raft_sim::recording::{Recording, Symptom};
 
 use crate::recording::{HEALTHY, file, made_by, recorded};
@@ -17,7 +14,7 @@ fn lab(script: &str) -> Recording {
 
 fn rule_in(script: &str) -> Option<MessageRule> {
     let recording = lab(script);
-    let message = wrong_message_behind(&recording, main_finding(&recording)?)?;
+    let message = main_finding(&recording)?.wrong_message.as_ref()?;
     assert_ne!(message.headline(&recording, English), message.headline(&recording, Chinese));
     Some(message.rule)
 }
@@ -152,7 +149,7 @@ fn a_restarted_follower_may_commit_its_own_snapshot_in_any_handler() {
         let text = file(&script.replace('|', "\n"));
         let recording =
             Recording::read(&format!("{{\"recording\":1,\"tasks\":true}}\n{text}")).unwrap();
-        main_finding(&recording).map(|it| wrong_message_behind(&recording, it).map(|it| it.rule))
+        main_finding(&recording).map(|it| it.wrong_message.as_ref().map(|it| it.rule))
     };
     assert_eq!([rule_with(1), rule_with(2)], [Some(Some(CommitBeyondRequest)), None]);
 }
@@ -161,7 +158,9 @@ fn a_restarted_follower_may_commit_its_own_snapshot_in_any_handler() {
 fn rule_behind_stall(start: &str, round: impl Fn(u64) -> String) -> Option<MessageRule> {
     let rounds: String = (3..23).map(|n| format!("@{} | {} |", n * 500, round(n))).collect();
     let recording = lab(&format!("{start} | {rounds} @11100 | - end passed=false"));
-    wrong_message_behind_stall(&recording).map(|message| message.rule)
+    raft_sim::internal::stall_in(&recording)
+        .and_then(|it| it.wrong_message.as_ref())
+        .map(|message| message.rule)
 }
 
 #[test]
@@ -210,6 +209,7 @@ fn the_advice_on_the_harm_leads_to_the_line_that_sent_the_message() {
     );
     let alone = lab(&wrong);
     assert!(is_harmless(&alone, &alone.findings()[0]));
+    assert_eq!(alone.findings()[0].symptom, Symptom::WrongMessage(SenderDoesNotLead));
     let sparse = recorded(&format!("{HEALTHY}{}", wrong.replace('|', "\n")));
     assert_eq!(sparse.findings(), [], "an unknown recorder may leave changes out");
 
@@ -218,7 +218,7 @@ fn the_advice_on_the_harm_leads_to_the_line_that_sent_the_message() {
     let [finding] = harmed.findings() else { panic!("{:?}", harmed.findings()) };
     assert_eq!(finding.symptom, Symptom::CommittedEntryCut);
     let advice = advice_on(&harmed, finding, English);
-    let message = wrong_message_behind(&harmed, finding).unwrap();
+    let message = finding.wrong_message.as_ref().unwrap();
     assert_eq!(message.rule, SenderDoesNotLead);
     let headline = message.headline(&harmed, English);
     assert!(

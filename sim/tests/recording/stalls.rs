@@ -144,6 +144,21 @@ fn a_lock_that_is_never_released_explains_all_else() {
 }
 
 #[test]
+fn only_the_recorder_says_that_a_thread_waits_for_its_own_lock() {
+    let blames = |own_lock: bool| {
+        let stuck = format!(
+            "{WITHOUT_PEER_2}2 blocked how='took_lock' source=['raft.go:7 hold','raft.go:20 tick']; \
+             blocked how='waits_with_lock' own_lock={own_lock} source='raft.go:21 tick'"
+        );
+        let recording = run(&stuck, &exchange("type='append' index=1 entries=1", ""), false);
+        let saved = Recording::read(&recording.to_string()).unwrap();
+        let stall = stall_in(&saved).unwrap();
+        stall.rows[stall.chosen].main_quote(&saved).unwrap().number
+    };
+    assert_eq!([false, true].map(blames), [21, 7]);
+}
+
+#[test]
 fn a_failed_test_is_never_clean_and_a_passed_one_never_stalled() {
     let command = "0 propose command='b'";
     assert_eq!(Failure::of(&run("", command, false)), Some(Failure::Other));

@@ -14,8 +14,8 @@ mod terminal;
 
 use std::ops::RangeInclusive;
 
+use raft_sim::internal::main_finding;
 use raft_sim::internal::stages::{Job, JobUpdate, Outcome, QuickJs, Shown, StageCheck, do_job};
-use raft_sim::internal::{main_finding, wrong_message_behind};
 use raft_sim::recording::Recording;
 
 const REFERENCE: &str = include_str!("../../../tests/labs/javascript/by-stage.js");
@@ -90,7 +90,7 @@ impl Checked {
             Outcome::Failed => {
                 let recording = self.recording.as_ref().unwrap();
                 let Some(finding) = main_finding(recording) else { return "stall".into() };
-                match wrong_message_behind(recording, finding) {
+                match finding.wrong_message.as_ref() {
                     Some(message) => format!("{:?}", message.rule),
                     None => format!("{:?}", finding.symptom),
                 }

@@ -91,7 +91,8 @@ fn each_note_of_each_check_has_its_chinese() {
         let Checked { recording, run, .. } = record(REFERENCE, check.name);
         let run = run.unwrap();
         for event in recording.unwrap().events() {
-            if let raft_sim::recording::Action::Note { text } = &event.action {
+            if let raft_sim::recording::Action::Note(note) = &event.action {
+                let text = &note.text;
                 assert!(
                     run.translations.contains_key(text) || run.about.as_ref() == Some(text),
                     "{text}"

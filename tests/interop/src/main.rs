@@ -1,50 +1,36 @@
 //! The program `raft-interop --seeds N [--start S] [--jobs J] [--trace]`, which runs mixed clusters
 //! and prints the failed seeds.
 
-use std::env;
 use std::io::{self, Write as _};
 use std::panic;
 use std::process::ExitCode;
 use std::thread;
 use std::time::Instant;
 
+use clap::Parser;
 use raft_core::rules::RuleBook;
 use raft_interop::{Batch, trace_of};
 
-const USAGE: &str = "usage: raft-interop [--seeds N] [--start S] [--jobs J] [--trace]";
-
-fn main() -> ExitCode {
-    // A panic is reported with its seed after the run.
-    panic::set_hook(Box::new(|_| {}));
-    match parse(env::args().skip(1)) {
-        Ok((batch, true)) => trace(&batch),
-        Ok((batch, false)) => run(&batch),
-        Err(error) => {
-            eprintln!("error: {error}\n{USAGE}");
-            ExitCode::FAILURE
-        }
-    }
+/// `cargo xtask help` describes the options.
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask interop")]
+struct Options {
+    #[arg(long, default_value_t = 2_000)]
+    seeds: u64,
+    #[arg(long, default_value_t = 0)]
+    start: u64,
+    #[arg(long, default_value_t = thread::available_parallelism().map_or(1, usize::from))]
+    jobs: usize,
+    #[arg(long)]
+    trace: bool,
 }
 
-fn parse(args: impl IntoIterator<Item = String>) -> Result<(Batch, bool), String> {
-    let jobs = thread::available_parallelism().map_or(1, usize::from);
-    let mut batch = Batch { start: 0, seeds: 2_000, jobs, rules: RuleBook::default() };
-    let mut trace = false;
-    let mut args = args.into_iter();
-    while let Some(arg) = args.next() {
-        let mut number = || -> Result<u64, String> {
-            let text = args.next().ok_or_else(|| format!("{arg} needs a number"))?;
-            text.parse().map_err(|_| format!("`{text}` is not a number"))
-        };
-        match arg.as_str() {
-            "--seeds" => batch.seeds = number()?,
-            "--start" => batch.start = number()?,
-            "--jobs" => batch.jobs = usize::try_from(number()?).unwrap_or(1),
-            "--trace" => trace = true,
-            other => return Err(format!("no option `{other}`")),
-        }
-    }
-    Ok((batch, trace))
+fn main() -> ExitCode {
+    let Options { seeds, start, jobs, trace: is_traced } = Options::parse();
+    // A panic is reported with its seed after the run.
+    panic::set_hook(Box::new(|_| {}));
+    let batch = Batch { start, seeds, jobs, rules: RuleBook::default() };
+    if is_traced { trace(&batch) } else { run(&batch) }
 }
 
 /// Prints the events of every seed.

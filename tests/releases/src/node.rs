@@ -109,7 +109,6 @@ impl Node {
         let start = Start { id, seed, applied: app.index, settings, journal: &durable.journal };
         let peer = (core.start)(&start)?;
         let view = peer.view();
-        let (flushing, unapplied, reads) = Default::default();
         let vote = (view.term, view.vote);
         Ok(Self {
             id,
@@ -118,10 +117,10 @@ impl Node {
             app,
             view,
             vote,
-            flushing,
-            unapplied,
+            flushing: VecDeque::new(),
+            unapplied: VecDeque::new(),
             superseded: false,
-            reads,
+            reads: Vec::new(),
         })
     }
 

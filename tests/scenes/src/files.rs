@@ -5,8 +5,9 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use walkdir::WalkDir;
+
 use crate::runner::{Mode, play};
-use crate::text;
 
 /// The result of playing a folder of scenes.
 #[derive(Clone, Debug, Default)]
@@ -30,26 +31,23 @@ pub fn scenes_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
         return Ok(vec![folder.to_owned()]);
     }
     let mut scenes = Vec::new();
-    for entry in fs::read_dir(folder)? {
-        let path = entry?.path();
-        if path.is_dir() {
-            scenes.append(&mut scenes_in(&path)?);
-        } else if path.extension() == Some(OsStr::new("txt")) {
-            scenes.push(path);
-        }
+    for entry in WalkDir::new(folder).follow_links(true).sort_by_file_name() {
+        scenes.extend(
+            Some(entry?.into_path()).filter(|it| it.extension() == Some(OsStr::new("txt"))),
+        );
     }
-    scenes.sort();
     Ok(scenes)
 }
 
-/// Reads a scene with any text encoding and any line ends.
+/// Reads a scene in UTF-8 or UTF-16, with any line ends.
 ///
 /// # Errors
 /// Returns an error if the file cannot be read or is not a text.
 pub fn read(path: &Path) -> io::Result<String> {
-    let refuse =
-        |error| io::Error::new(io::ErrorKind::InvalidData, format!("{}: {error}", path.display()));
-    text::decode(&fs::read(path)?).map_err(refuse)
+    match encoding_rs::UTF_8.decode(&fs::read(path)?) {
+        (text, _, false) => Ok(text.replace("\r\n", "\n").replace('\r', "\n")),
+        _ => Err(io::Error::other(format!("{}: save the file as UTF-8", path.display()))),
+    }
 }
 
 /// Plays all scenes of a folder.

@@ -29,16 +29,12 @@
 #![allow(missing_docs, reason = "nobody publishes this crate")]
 
 mod confchange;
-mod diff;
 mod env;
 mod files;
 mod quorum;
 mod runner;
 mod safety;
 mod script;
-// The simulator uses the same file. Depending on the whole simulator would make the build too slow.
-#[path = "../../../sim/src/input/text.rs"]
-pub mod text;
 
 pub use self::files::{Report, play_folder, read, replace, scenes_in};
 pub use self::runner::{Mode, Played, Unplayable, play};

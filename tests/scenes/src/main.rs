@@ -1,61 +1,38 @@
 //! The program `raft-scenes DIR… [--semantic] [--rewrite]`, which plays all scenes in these
 //! folders.
 
-use std::env;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use clap::Parser;
 use raft_scenes::{Mode, play, play_folder, read, replace, scenes_in};
 
-const USAGE: &str = "\
-Usage: raft-scenes DIR… [--semantic] [--rewrite]
-
-Plays every .txt file in the folders (or the files) and compares what it prints.
-
-  --semantic   leave log lines out of the comparison
-  --rewrite    write what the scenes print now into the files
-";
-
-#[derive(Default)]
+/// Plays every .txt file in the folders, and compares what it prints.
+#[derive(Parser)]
 struct Options {
+    /// Folders or files
+    #[arg(required = true)]
     folders: Vec<PathBuf>,
-    mode: Mode,
+    /// Leave log lines out of the comparison
+    #[arg(long)]
+    semantic: bool,
+    /// Write what the scenes print now into the files
+    #[arg(long)]
     rewrite: bool,
 }
 
 fn main() -> ExitCode {
-    let options = match options() {
-        Ok(options) => options,
-        Err(error) => {
-            eprintln!("{error}\n\n{USAGE}");
-            return ExitCode::from(2);
-        }
-    };
+    let options = Options::parse();
+    let mode = if options.semantic { Mode::Semantic } else { Mode::Strict };
     let mut clean = true;
     for folder in &options.folders {
-        let done = if options.rewrite { rewrite(folder) } else { compare(folder, options.mode) };
+        let done = if options.rewrite { rewrite(folder) } else { compare(folder, mode) };
         clean &= done.unwrap_or_else(|error| {
             eprintln!("{}: {error}", folder.display());
             false
         });
     }
     if clean { ExitCode::SUCCESS } else { ExitCode::FAILURE }
-}
-
-fn options() -> Result<Options, String> {
-    let mut options = Options::default();
-    for argument in env::args_os().skip(1) {
-        match argument.to_str() {
-            Some("--semantic") => options.mode = Mode::Semantic,
-            Some("--rewrite") => options.rewrite = true,
-            Some(other) if other.starts_with('-') => return Err(format!("no option `{other}`")),
-            _ => options.folders.push(argument.into()),
-        }
-    }
-    if options.folders.is_empty() {
-        return Err("which folder?".to_owned());
-    }
-    Ok(options)
 }
 
 /// Prints all differences and a summary. Returns true if there are no differences.

@@ -2,8 +2,9 @@
 
 use std::fmt::Write as _;
 
+use similar::TextDiff;
+
 use crate::confchange::Memberships;
-use crate::diff;
 use crate::env::Env;
 use crate::quorum;
 use crate::script::{Call, Script, ScriptItem, Step};
@@ -116,7 +117,10 @@ fn compare(name: &str, step: &Step, output: &[String], mode: Mode) -> Option<Str
     };
     (!agree).then(|| {
         let (line, command) = (step.output_line, &step.command);
-        let diff = diff::diff(&step.expected, output);
+        let [expected, found] = [&step.expected[..], output].map(|lines| lines.join("\n") + "\n");
+        let diff = TextDiff::from_lines(&expected, &found);
+        let diff =
+            String::from_iter(diff.iter_all_changes().map(|it| format!("    {} {it}", it.tag())));
         format!("{name}:{line}: `{command}` printed something else (- expected, + found)\n{diff}")
     })
 }

@@ -1,7 +1,7 @@
 //! Texts for the comparison of two runs side by side.
 
 use raft_core::eraftpb::MessageType;
-use raft_sim::comparison::{EventSummary, SettingChange};
+use raft_sim::timeline::comparison::{EventSummary, SettingChange};
 use raft_sim::{EventKind, Reads};
 
 use super::{Lang, say, texts};

@@ -1,9 +1,9 @@
 //! Errors of runs, commands, links and files, in both languages. Where the English text is
 //! `"{self}"`, it is the error's `Display`, which the terminal prints too.
 
+use raft_sim::input::text::TextError;
 use raft_sim::internal::LATEST_SCENARIO_VERSION;
 use raft_sim::sharing::trace::TraceError;
-use raft_sim::text::TextError;
 use raft_sim::timeline::{BRANCHES_MAX, TimelineError};
 use raft_sim::{
     ContentError, INFLATED_BYTES_MAX, JsonError, JsonKind, JsonProblem, LINK_VERSION, LinkError,
@@ -76,10 +76,7 @@ impl InWords for TimelineError {
 impl InWords for ScenarioError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
-            Self::Range { value, min, max, .. } => match self.quantity() {
-                Some(quantity) => lang.out_of_range(quantity, *value, *min, *max),
-                None => self.to_string(),
-            },
+            Self::Range { what, value, min, max } => lang.out_of_range(*what, *value, *min, *max),
             Self::Start { peer, reason } => {
                 let reason = reason.in_words(lang);
                 say!(lang, "peer {peer} cannot start: {reason}", "节点 {peer} 无法启动：{reason}")
@@ -98,7 +95,7 @@ impl InWords for ScenarioError {
             Self::NoBug(id) => say!(lang, "{self}", "没有错误 {id}"),
             Self::UnmadeBug { bug, .. } => say!(lang, "{self}", "错误 {bug} 无法制造"),
             Self::NoPlainText(what) => {
-                let what = self.quantity().map_or(*what, |it| lang.quantity(it));
+                let what = lang.quantity(*what);
                 say!(lang, "{self}", "{what} 不是纯文本")
             }
             Self::NoEndRule(name) => {
@@ -151,7 +148,6 @@ impl InWords for LinkError {
 impl InWords for ContentError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
-            Self::Text(error) => error.in_words(lang),
             Self::Json(error) => error.in_words(lang),
             Self::List(items) => say!(lang, "{self}", "它不是 JSON 对象，而是 {items} 项的列表"),
             Self::NoObject => say!(lang, "{self}", "它不是 JSON 对象"),
@@ -162,12 +158,14 @@ impl InWords for ContentError {
 impl InWords for TextError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
-            Self::Utf8 { line, byte } => {
-                say!(lang, "{self}", "它不是文本：第 {line} 行有字节 {byte:#04x}；请另存为 UTF-8")
+            Self::Invalid { line } => {
+                say!(lang, "{self}", "它的第 {line} 行不是有效的 UTF-8 或 UTF-16；请另存为 UTF-8")
             }
-            Self::Utf16 => say!(lang, "{self}", "它不是文本：有 UTF-16 字符不完整；请另存为 UTF-8"),
-            Self::Utf32 => say!(lang, "{self}", "这里不读 UTF-32 文本；请另存为 UTF-8"),
-            Self::Packed(format) => say!(lang, "{self}", "它是压缩文件（{format}）；请先解压"),
+            Self::Binary => say!(
+                lang,
+                "{self}",
+                "它是二进制文件、压缩文件、UTF-32 或不带 BOM 的 UTF-16；请先解压，或另存为 UTF-8"
+            ),
         }
     }
 }
@@ -273,6 +271,7 @@ impl InWords for ReadError {
         match *self {
             Self::TooLong { bytes, max } => lang.file_too_long(bytes, max),
             Self::Unreadable => lang.file_unreadable().into(),
+            Self::Text(error) => error.in_words(lang),
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Texts of the lesson editor.
 
-use raft_sim::lesson::Check;
+use raft_sim::sharing::lesson::Check;
 
 use super::{Lang, say, texts};
-use raft_sim::lesson::Picture;
+use raft_sim::sharing::lesson::Picture;
 
 texts! {
     lesson_title { "Title" "标题" }

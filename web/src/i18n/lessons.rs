@@ -1,6 +1,6 @@
 //! Texts for the lesson panels, and for the conditions of the lessons' tasks.
 
-use raft_sim::lesson::{Check, On, PeerRole, RequestState, Sending};
+use raft_sim::sharing::lesson::{Check, On, PeerRole, RequestState, Sending};
 use raft_sim::{Invariant, Role};
 
 use super::{Lang, say, texts};

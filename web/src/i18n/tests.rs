@@ -2,7 +2,7 @@
 
 #![allow(clippy::literal_string_with_formatting_args, reason = "braces are what must not be left")]
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use raft_sim::evidence::Peer;
 use raft_sim::{
@@ -415,15 +415,6 @@ const CHINESE_TERMS: [(&str, &[&str]); 13] = [
     ("平票", &["选票瓜分"]),
 ];
 
-/// Returns `path` if it is a file, or else all files below it.
-fn files_at(path: &Path) -> Vec<PathBuf> {
-    if path.is_file() {
-        return vec![path.to_owned()];
-    }
-    let entries = std::fs::read_dir(path).unwrap();
-    entries.flat_map(|entry| files_at(&entry.unwrap().path())).collect()
-}
-
 #[test]
 fn the_chinese_uses_one_term_for_one_thing() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
@@ -440,13 +431,13 @@ fn the_chinese_uses_one_term_for_one_thing() {
         "web/src/puzzles/gallery",
         "www/index.html",
     ];
-    let files = places.into_iter().flat_map(|place| files_at(&root.join(place)));
+    let files = places.into_iter().flat_map(|place| walkdir::WalkDir::new(root.join(place)));
+    let files = files.map(|entry| entry.unwrap().into_path()).filter(|path| path.is_file());
     let mut found = Vec::new();
     for file in files.filter(|file| !file.ends_with("i18n/tests.rs")) {
         let bytes = std::fs::read(&file).unwrap();
         let text = String::from_utf8_lossy(&bytes);
-        // An anchor keeps the address of a released heading.
-        for line in text.lines().filter(|line| !line.starts_with("<a id=")) {
+        for line in text.lines() {
             for (term, synonyms) in CHINESE_TERMS {
                 if let Some(synonym) = synonyms.iter().find(|synonym| line.contains(**synonym)) {
                     found.push(format!("{}: {term}, not {synonym}: {line}", file.display()));

@@ -8,7 +8,7 @@
 
 use std::sync::{LazyLock, OnceLock};
 
-use raft_sim::lesson::{Lesson as LessonContent, Picture};
+use raft_sim::sharing::lesson::{Lesson as LessonContent, Picture};
 use raft_sim::{Scenario, SharedRun};
 
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};

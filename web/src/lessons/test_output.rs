@@ -62,6 +62,7 @@ pub(crate) fn lessons_for_symptom(symptom: Symptom) -> Vec<&'static Lesson> {
         WriteMissed => &["stale-read"],
         WriteLost | ValueNeverWritten | AnswersContradict | RequestFails | ClientWaits
         | TermFalls | CommitFalls | LeaderCutsLog | AppliesDiffer | AppliesOutOfOrder => &[],
+        WrongMessage(_) => return lessons_for_symptom(symptom.as_violation()),
     };
     ids.iter().filter_map(|id| Lesson::by_id(id)).collect()
 }

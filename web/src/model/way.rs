@@ -85,8 +85,16 @@ fn is(flight: &FlightRow, kind: MessageType) -> bool {
 
 impl Way {
     fn new(topic: Topic, ending: Ending, from_us: u64) -> Self {
-        let (flights, client) = Default::default();
-        Self { topic, ending, from_us, to_us: None, flights, client, commit: None, quorum: None }
+        Self {
+            topic,
+            ending,
+            from_us,
+            to_us: None,
+            flights: BTreeSet::new(),
+            client: Vec::new(),
+            commit: None,
+            quorum: None,
+        }
     }
 
     /// Returns the `Way` of the selected event, message, request or entry. For any other selection,

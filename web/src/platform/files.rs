@@ -1,6 +1,7 @@
 //! Saves files, and reads files that the user has chosen.
 
 use js_sys::Array;
+use raft_sim::input::text::{DecodedText, TextError};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, Url, window};
@@ -57,14 +58,30 @@ pub(crate) enum ReadError {
     },
     /// The browser refuses to read the file.
     Unreadable,
+    /// The file is not text.
+    Text(TextError),
+}
+
+fn check_size(file: &Blob, bytes_max: usize) -> Result<(), ReadError> {
+    #[expect(clippy::cast_precision_loss, reason = "a few MiB")]
+    let fits = file.size() <= bytes_max as f64;
+    if fits { Ok(()) } else { Err(ReadError::TooLong { bytes: file.size(), max: bytes_max }) }
+}
+
+/// Reads a text file of at most `bytes_max` bytes.
+pub(crate) async fn read_text(file: &Blob, bytes_max: usize) -> Result<DecodedText, ReadError> {
+    check_size(file, bytes_max)?;
+    let text = gloo_file::futures::read_as_text(&file.clone().into()).await;
+    let text = text.map_err(|_| ReadError::Unreadable)?;
+    // The browser reports no errors, and a valid file may have U+FFFD, too.
+    let has_errors = text.contains(char::REPLACEMENT_CHARACTER)
+        && str::from_utf8(&read(file, bytes_max).await?).is_err();
+    DecodedText::new(text, has_errors).map_err(ReadError::Text)
 }
 
 /// Reads a file of at most `bytes_max` bytes.
 pub(crate) async fn read(file: &Blob, bytes_max: usize) -> Result<Vec<u8>, ReadError> {
-    #[expect(clippy::cast_precision_loss, reason = "a few MiB")]
-    if file.size() > bytes_max as f64 {
-        return Err(ReadError::TooLong { bytes: file.size(), max: bytes_max });
-    }
+    check_size(file, bytes_max)?;
     let buffer = JsFuture::from(file.array_buffer()).await;
     let buffer = buffer.map_err(|_| ReadError::Unreadable)?;
     Ok(js_sys::Uint8Array::new(&buffer).to_vec())

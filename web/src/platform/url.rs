@@ -2,8 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use raft_sim::sorting;
 use web_sys::window;
+
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
 
 /// The URL without its query and its fragment.
 pub(crate) fn page() -> String {
@@ -31,7 +34,8 @@ pub(crate) fn enter_fragment(fragment: &str) {
 
 /// Encodes names and values for a fragment: `tab=events&selected=peer%203`.
 pub(crate) fn encode_pairs(pairs: &BTreeMap<String, String>) -> String {
-    let pairs = pairs.iter().map(|(name, text)| format!("{name}={}", escaped(text)));
+    let pairs =
+        pairs.iter().map(|(name, text)| format!("{name}={}", utf8_percent_encode(text, ESCAPED)));
     pairs.collect::<Vec<_>>().join("&")
 }
 
@@ -44,27 +48,9 @@ pub(crate) fn decode_pairs(fragment: &str) -> Option<BTreeMap<String, String>> {
     Some(sorting::inserted(pairs.map(|(name, text)| (name.to_owned(), unescaped(text)))))
 }
 
-fn escaped(text: &str) -> String {
-    let letter = |byte: u8| match byte {
-        b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'_' | b'.' => char::from(byte).into(),
-        _ => format!("%{byte:02X}"),
-    };
-    text.bytes().map(letter).collect()
-}
-
-/// Decodes percent escapes, and leaves invalid escapes unchanged. The browser's
-/// `decodeURIComponent` would throw, and the whole setting would be lost.
+/// Decodes percent escapes. It leaves an invalid escape as it is, and also a `+`, as stored links need.
 pub(crate) fn unescaped(text: &str) -> String {
-    let mut bytes = Vec::new();
-    let mut rest = text.as_bytes();
-    while let Some((&first, after)) = rest.split_first() {
-        let digits = after.get(..2).filter(|_| first == b'%');
-        let digits = digits.and_then(|digits| std::str::from_utf8(digits).ok());
-        let code = digits.and_then(|digits| u8::from_str_radix(digits, 16).ok());
-        bytes.push(code.unwrap_or(first));
-        rest = if code.is_some() { &after[2..] } else { after };
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    percent_decode_str(text).decode_utf8_lossy().into()
 }
 
 #[cfg(test)]

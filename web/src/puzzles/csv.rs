@@ -1,5 +1,7 @@
 //! The table of results as a CSV file (RFC 4180).
 
+use raft_sim::sharing::csv;
+
 use super::results::{ResultRow, ResultTable};
 use crate::i18n::Lang;
 
@@ -23,23 +25,18 @@ pub(crate) fn csv(table: &ResultTable, lang: Lang) -> String {
         let title =
             |puzzle: &super::Puzzle| format!("{}: {}", puzzle.number(), puzzle.texts(lang).title);
         [
-            text(&row.name(lang)),
-            text(&row.puzzle().map(title).unwrap_or_default()),
-            text(&row.status_text(lang)),
+            row.name(lang),
+            row.puzzle().map(title).unwrap_or_default(),
+            row.status_text(lang),
             count(row.tries()),
             count(row.attempt().map(|attempt| attempt.hints)),
             count(row.attempt().map(|attempt| attempt.gestures().len())),
-            text(&row.same_as.map(|other| table.rows()[other].name(lang)).unwrap_or_default()),
+            row.same_as.map(|other| table.rows()[other].name(lang)).unwrap_or_default(),
             row.line.to_string(),
-            text(row.other_version.as_deref().unwrap_or_default()),
+            row.other_version.clone().unwrap_or_default(),
         ]
     };
-    let lines = [headings.map(text)].into_iter().chain(table.rows().iter().map(|row| fields(row)));
-    lines.fold(BYTE_ORDER_MARK.into(), |file, line| file + &line.join(",") + "\r\n")
-}
-
-/// Quotes a text. An apostrophe keeps a spreadsheet from running it as a formula.
-fn text(text: &str) -> String {
-    let is_formula = text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
-    format!("\"{}{}\"", if is_formula { "'" } else { "" }, text.replace('"', "\"\""))
+    let rows =
+        [headings.map(String::from)].into_iter().chain(table.rows().iter().map(|row| fields(row)));
+    rows.fold(BYTE_ORDER_MARK.into(), |file, row| file + &csv::row(row) + "\r\n")
 }

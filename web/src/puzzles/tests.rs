@@ -197,10 +197,10 @@ fn a_name_stays_text_in_the_csv() {
     let names = ["=1+1", " @SUM(A1)", "Lee, \"Ada\"", "two\nlines\u{202e}"];
     let links = names.map(|name| link(&Attempt { name: name.into(), ..solved(first()) }));
     let file = csv(&checked(&links.join(" ")), Lang::En);
-    let starts = ["\"'=1+1\",", "\"'@SUM(A1)\",", "\"Lee, \"\"Ada\"\"\",", "\"twolines\","];
+    let starts = ["'=1+1,", "'@SUM(A1),", "\"Lee, \"\"Ada\"\"\",", "twolines,"];
     assert_eq!(file.lines().count(), 5);
     for (line, start) in file.lines().skip(1).zip(starts) {
-        assert!(line.starts_with(start) && line.contains("\"Solved\",1,0,2,"), "{line}");
+        assert!(line.starts_with(start) && line.contains(",Solved,1,0,2,"), "{line}");
     }
 }
 
@@ -262,7 +262,7 @@ fn a_result_of_another_version_is_marked() {
     let table = checked(&format!("{} {}", old.to_link().unwrap(), link(&solved(first()))));
     let versions: Vec<_> = table.rows().iter().map(|row| row.other_version.as_deref()).collect();
     assert_eq!(versions, [Some("0.3.0"), None]);
-    assert!(csv(&table, Lang::En).contains(",\"0.3.0\"\r\n"));
+    assert!(csv(&table, Lang::En).contains(",0.3.0\r\n"));
 }
 
 #[test]

@@ -7,9 +7,9 @@
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use raft_sim::comparison::{Comparison, SettingChange};
 use raft_sim::internal::settled_us;
 use raft_sim::search::{BugSearchSettings, FailingRun, RunVerdict};
+use raft_sim::timeline::comparison::{Comparison, SettingChange};
 use raft_sim::timeline::{Timeline, TimelineError};
 use raft_sim::{Moment, Scenario, SharedRun, World};
 

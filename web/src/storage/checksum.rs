@@ -11,7 +11,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use raft_kv::Crc32;
 
 use super::batch::Batch;
 use super::engine::Engine;
@@ -30,7 +29,7 @@ pub(super) enum ValueLocation<'a> {
 impl ValueLocation<'_> {
     /// The checksum of `value` and its location. It reveals a value that was moved to another key.
     pub(super) fn checksum(self, value: &[u8]) -> u32 {
-        let mut hasher = Crc32::default();
+        let mut hasher = crc32fast::Hasher::new();
         match self {
             Self::Record(engine, peer, key) => {
                 hasher.update(&[engine as u8]);
@@ -43,7 +42,7 @@ impl ValueLocation<'_> {
             Self::PeerChecksums => hasher.update(b"seals"),
         }
         hasher.update(value);
-        hasher.value()
+        hasher.finalize()
     }
 
     /// Splits a stored value into value and checksum. None if the checksum is wrong.

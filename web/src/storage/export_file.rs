@@ -17,7 +17,6 @@
 use std::collections::BTreeMap;
 
 use bytes::{Buf, Bytes};
-use raft_kv::Crc32;
 use raft_sim::sorting;
 
 use super::engine::Engine;
@@ -77,7 +76,7 @@ impl ExportFile {
                 }
             }
         }
-        let checksum = Crc32::of(&file.0);
+        let checksum = crc32fast::hash(&file.0);
         file.u32(checksum);
         let is_large = file.0.len() > FILE_BYTES_MAX || records_count > RECORDS_MAX as usize;
         if is_large { Err(FileError::TooLarge) } else { Ok(file.0) }
@@ -92,7 +91,7 @@ impl ExportFile {
         let version = rest.first_chunk().map(|version| u32::from_le_bytes(*version));
         let version = version.ok_or(FileError::Damaged)?;
         let end = file.len().saturating_sub(CHECKSUM_BYTES);
-        let checksum = Crc32::of(&file[..end]);
+        let checksum = crc32fast::hash(&file[..end]);
         // Check the version first, because a newer version may store the checksum elsewhere.
         match version {
             FILE_VERSION if file[end..] == checksum.to_le_bytes() => {}
@@ -236,7 +235,7 @@ mod tests {
     }
 
     fn with_checksum(bytes: &[u8]) -> Bytes {
-        [bytes, &Crc32::of(bytes).to_le_bytes()].concat().into()
+        [bytes, &crc32fast::hash(bytes).to_le_bytes()].concat().into()
     }
 
     #[test]

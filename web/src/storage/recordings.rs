@@ -5,7 +5,6 @@
 //! the list is read without the texts.
 
 use js_sys::Array;
-use raft_kv::Crc32;
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, IdbDatabase, IdbObjectStore, IdbOpenDbRequest, IdbRequest};
 
@@ -31,7 +30,7 @@ pub(crate) struct StoredRecording {
 
 impl StoredRecording {
     pub(crate) fn id_of(text: &str) -> String {
-        format!("{:08x}{:x}", Crc32::of(text.as_bytes()), text.len())
+        format!("{:08x}{:x}", crc32fast::hash(text.as_bytes()), text.len())
     }
 
     /// All recordings whose records are intact.

@@ -9,8 +9,6 @@ pub(crate) struct Order {
     pub(crate) root: String,
     /// The modules from top to bottom. Modules in the same row do not import each other.
     rows: Vec<Vec<String>>,
-    /// Imports that violate the order but are tolerated for now, as `(from, to)`.
-    exceptions: Vec<(String, String)>,
 }
 
 /// Reads `order.txt`.
@@ -35,18 +33,7 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Order>, String> {
         }
         let order =
             orders.last_mut().ok_or_else(|| refuse("expected a crate root before this line"))?;
-        match words.as_slice() {
-            [word, exception @ ..] if word == "except" => {
-                let [from, arrow, to] = exception else {
-                    return Err(refuse("expected `except a -> b`"));
-                };
-                if arrow != "->" {
-                    return Err(refuse("expected `except a -> b`"));
-                }
-                order.exceptions.push((from.clone(), to.clone()));
-            }
-            _ => order.rows.push(words),
-        }
+        order.rows.push(words);
     }
     Ok(orders)
 }
@@ -66,28 +53,18 @@ impl Order {
         for module in self.rows.iter().flatten().filter(|name| !sources.modules.contains(*name)) {
             problems.push(format!("{}: module {module} does not exist", self.root));
         }
-        let mut needed = Vec::new();
         for import in &sources.imports {
             let (Some(from), Some(to)) = (self.row(&import.from), self.row(&import.to)) else {
                 continue;
             };
-            let exception = (import.from.clone(), import.to.clone());
             if to > from {
-                continue;
-            }
-            if self.exceptions.contains(&exception) {
-                needed.push(exception);
                 continue;
             }
             let place = if to < from { "above" } else { "beside" };
             let (file, line) = (import.file.display(), import.line);
-            let (from, to) = exception;
+            let (from, to) = (&import.from, &import.to);
             problems
                 .push(format!("{file}:{line}: {from} imports {to}, which is listed {place} it"));
-        }
-        for (from, to) in self.exceptions.iter().filter(|exception| !needed.contains(exception)) {
-            let root = &self.root;
-            problems.push(format!("{root}: the exception {from} -> {to} is no longer needed"));
         }
         problems
     }
@@ -126,15 +103,6 @@ mod tests {
     }
 
     #[test]
-    fn an_exception_holds_as_long_as_it_is_needed() {
-        let order = "lib.rs # the crate\n  top\n  low\n  except low -> top\n";
-        let up = "mod top {}\nmod low { use crate::top; }";
-        assert!(problems(order, up).is_empty());
-        let expected = ["lib.rs: the exception low -> top is no longer needed"];
-        assert_eq!(problems(order, &format!("{DOWN}mod low {{}}")), expected);
-    }
-
-    #[test]
     fn every_module_has_one_place() {
         let expected = [
             "lib.rs: module new is missing from the module order",
@@ -145,7 +113,7 @@ mod tests {
 
     #[test]
     fn a_line_that_makes_no_sense_is_refused() {
-        for text in ["  a", "lib.rs main.rs", "lib.rs\n  except a b", "lib.rs\n  except a to b"] {
+        for text in ["  a", "lib.rs main.rs"] {
             assert!(parse(text).unwrap_err().starts_with("order.txt:"), "{text}");
         }
     }

@@ -1,10 +1,11 @@
 //! Skips a step of the build if its inputs are those of its last run, also of another process.
 
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::{env, fs};
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
+use walkdir::WalkDir;
 
 use crate::checksum::Checksum;
 
@@ -33,21 +34,15 @@ pub(crate) fn make_once(
 /// # Errors
 /// The metadata of a file cannot be read, for example because the file was just removed.
 pub(crate) fn listing<P: AsRef<Path>>(paths: &[P]) -> Result<String> {
-    let mut open: Vec<PathBuf> = paths.iter().map(|path| path.as_ref().into()).collect();
     // The file is gone if cargo has replaced this program while it runs.
-    open.extend(env::current_exe().ok().filter(|own| own.exists()));
+    let own = env::current_exe().ok().filter(|own| own.exists());
+    let roots = paths.iter().map(AsRef::as_ref).chain(own.as_deref());
     let mut text = String::new();
-    while let Some(path) = open.pop() {
-        let data =
-            fs::metadata(&path).with_context(|| format!("cannot read {}", path.display()))?;
-        if data.is_dir() {
-            let start = open.len();
-            for entry in fs::read_dir(&path)? {
-                open.push(entry?.path());
-            }
-            open[start..].sort();
-        } else {
-            writeln!(text, "{} {} {:?}", path.display(), data.len(), data.modified()?)?;
+    for entry in roots.flat_map(|root| WalkDir::new(root).follow_links(true).sort_by_file_name()) {
+        let entry = entry?;
+        let data = entry.metadata()?;
+        if data.is_file() {
+            writeln!(text, "{} {} {:?}", entry.path().display(), data.len(), data.modified()?)?;
         }
     }
     Ok(text)

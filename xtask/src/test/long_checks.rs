@@ -8,8 +8,8 @@ use super::checks::{passes, real_nodes_with};
 use super::report::Outcome;
 use crate::project::Project;
 use crate::{
-    built_page, engines, installs, interop, labs, node, optimised, platforms, raft_rs,
-    releases, sh, tools, world,
+    built_page, engines, installs, interop, labs, node, optimised, platforms, raft_rs, releases,
+    sh, tools, world,
 };
 
 /// Runs the tests in Firefox and WebKitGTK. If a browser is missing and cannot be installed, the

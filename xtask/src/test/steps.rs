@@ -84,10 +84,7 @@ pub(super) const STEPS: &[Step] = &[
 /// The parts of `--all`, which `nightly.yml` runs side by side. Each works in a fresh clone, and
 /// should take at most 45 minutes there on two cores.
 pub(super) const PARTS: &[(&str, &[&str])] = &[
-    (
-        "form",
-        &["native", "fmt", "imports", "clippy", "clippy-wasm", "docs", "no-std", "wasm"],
-    ),
+    ("form", &["native", "fmt", "imports", "clippy", "clippy-wasm", "docs", "no-std", "wasm"]),
     ("tests", &["slow", "scripts", "labs", "slow-variants", "lab-variants", "sweep", "node"]),
     ("page", &[PAGE, "size", "e2e", "engines"]),
     ("flows", &[PAGE, "long-e2e"]),

@@ -43,9 +43,7 @@ func framesIn(trace string) (frames []frame) {
 	for _, match := range framePattern.FindAllStringSubmatch(trace, -1) {
 		if file, ok := inLab(match[2]); ok {
 			line, _ := strconv.Atoi(match[3]) // the pattern has only digits there
-			// The overlay has renamed TinyKV's Step.
-			function := strings.Replace(path.Base(match[1]), ".recStep", ".Step", 1)
-			frames = append(frames, frame{function, file, line})
+			frames = append(frames, frame{path.Base(match[1]), file, line})
 		}
 	}
 	return frames

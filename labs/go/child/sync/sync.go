@@ -122,7 +122,9 @@ func (m *RWMutex) reportIfStuck() bool {
 	defer m.mu.Unlock()
 	if l != nil && m.holders != 0 && !m.isReported && time.Since(m.takenAt) >= recorder.LongLock {
 		m.isReported = true
-		l.OnLongLock(m.takenBy[0])
+		holder := m.takenBy[0]
+		holder.WaitsForOwnLock = slices.ContainsFunc(m.queue, func(it waiter) bool { return it.holder.Goroutine == holder.Goroutine })
+		l.OnLongLock(holder)
 	}
 	return m.isReported
 }

@@ -47,9 +47,6 @@ func (s stack) places() (places []string) {
 		if strings.HasPrefix(function, "(") {
 			function = words[2]
 		}
-		if function == "recStep" {
-			function = "Step"
-		}
 		if places != nil || !passages[function] {
 			places = append(places, fmt.Sprintf("%s%s/%s:%d %s", folder, words[0], file, frame.Line, function))
 		}

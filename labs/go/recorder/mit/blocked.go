@@ -25,6 +25,8 @@ var (
 type recHolder struct {
 	Goroutine uint64
 	Callers   recCallers
+	// WaitsForOwnLock is true if the goroutine wants the same lock again.
+	WaitsForOwnLock bool
 }
 
 // recEditedRuntime is nil without virtual time. Go itself tells the id only in a stack trace, which
@@ -137,7 +139,11 @@ func recBlocked(takenBy recHolder) []string {
 	events, seen := []string{event("took_lock", took)}, map[recFrame]bool{}
 	// After a missing Unlock, the holder may rest in other code, which is innocent.
 	if holder.waitsForLock || holder.isPast(took) || len(took) > 0 && holder.lineIn(took[0]) > 0 {
-		events, seen[holder.frames[0]] = append(events, event("waits_with_lock", holder.frames)), true
+		waits := event("waits_with_lock", holder.frames)
+		if takenBy.WaitsForOwnLock {
+			waits += `,"own_lock":true`
+		}
+		events, seen[holder.frames[0]] = append(events, waits), true
 	}
 	// The service's call of Snapshot closes the classic circle, so it comes first.
 	waiters := 0

@@ -77,6 +77,7 @@ type recPeer struct {
 // recLines finds the student's lines that did something. The results are the field `source` of an
 // event, or empty. It needs marks in the student's files, which only `raft-sim` can add.
 type recLines interface {
+	waits()
 	locked()
 	unlocked()
 	follow()
@@ -88,6 +89,7 @@ type recLines interface {
 
 type recNoLines struct{}
 
+func (recNoLines) waits()                         {}
 func (recNoLines) locked()                        {}
 func (recNoLines) unlocked()                      {}
 func (recNoLines) follow()                        {}

@@ -17,15 +17,25 @@ func init() {
 }
 
 type recMarkedLines struct {
-	lockedAt     int64 // in µs; 0 while the lock is free
+	lockedAt     int64  // in µs; 0 while the lock is free
+	holder       uint64 // the goroutine that holds the lock
+	waitsForOwn  int32  // 1 if that goroutine waits for the lock
 	lockedBy     recHolder
 	peer         *recPeer
 	fields       map[*recField]*recWatch
 	applyChannel uintptr
 }
 
+func (l *recMarkedLines) waits() {
+	if atomic.LoadUint64(&l.holder) == recGoroutine() {
+		atomic.StoreInt32(&l.waitsForOwn, 1)
+	}
+}
+
 func (l *recMarkedLines) locked() {
-	l.lockedBy = recHolder{recGoroutine(), recHere()}
+	l.lockedBy = recHolder{Goroutine: recGoroutine(), Callers: recHere()}
+	atomic.StoreUint64(&l.holder, l.lockedBy.Goroutine)
+	atomic.StoreInt32(&l.waitsForOwn, 0)
 	atomic.StoreInt64(&l.lockedAt, recNow())
 }
 
@@ -39,7 +49,9 @@ func (l *recMarkedLines) watchLock() {
 			isAlive = true
 			if at := atomic.LoadInt64(&l.lockedAt); at != 0 && at != reported && recNow()-at > recLongLock.Microseconds() {
 				reported = at
-				l.peer.write(recNow(), recBlocked(l.lockedBy)...)
+				holder := l.lockedBy
+				holder.WaitsForOwnLock = atomic.LoadInt32(&l.waitsForOwn) == 1
+				l.peer.write(recNow(), recBlocked(holder)...)
 			}
 		})
 	}

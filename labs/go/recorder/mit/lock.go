@@ -14,9 +14,23 @@ import (
 type recMutex struct {
 	sync.RWMutex
 	peer *recPeer
+	// isHeld is 1 while the lock of a peer is held. Without the lock, only that allows a read of peer.
+	isHeld int32
+}
+
+func (m *recMutex) noteWait() {
+	if atomic.LoadInt32(&m.isHeld) == 1 {
+		m.peer.lines.waits()
+	}
+}
+
+func (m *recMutex) RLock() {
+	m.noteWait()
+	m.RWMutex.RLock()
 }
 
 func (m *recMutex) Lock() {
+	m.noteWait()
 	m.RWMutex.Lock()
 	if m.peer == nil && recGivenFile == "" {
 		m.attach()
@@ -24,6 +38,7 @@ func (m *recMutex) Lock() {
 	if m.peer != nil {
 		atomic.StoreInt64(&m.peer.changedAt, recNow())
 		m.peer.lines.locked()
+		atomic.StoreInt32(&m.isHeld, 1)
 	}
 }
 
@@ -31,6 +46,7 @@ func (m *recMutex) Unlock() {
 	if m.peer != nil {
 		m.peer.look()
 		m.peer.lines.unlocked()
+		atomic.StoreInt32(&m.isHeld, 0)
 	}
 	m.RWMutex.Unlock()
 }

@@ -58,9 +58,6 @@ func recStudentsFrame(function, file string, line int) (recFrame, bool) {
 	}
 	// A function literal has the name of the function around it.
 	function = strings.Split(strings.TrimPrefix(function, "Raft."), ".")[0]
-	if function == "recStep" {
-		function = "Step"
-	}
 	return recFrame{function, strings.TrimPrefix(folder+rest[:dot]+"/"+name, "/"), line, folder != ""}, true
 }
 

@@ -11,7 +11,7 @@ use crate::student::Student;
 
 fn recorded_events(student: &Student) -> Vec<Value> {
     let options = TestOptions { run: "BasicAgree".to_owned(), ..TestOptions::default() };
-    let recorder = Recorder::build(&Lab::find(&student.raft).unwrap(), options).unwrap();
+    let recorder = Recorder::build(&Lab::find(&student.raft).unwrap(), &options).unwrap();
     let run = recorder.run(&recorder.tests()[0], &AtomicBool::new(false)).unwrap();
     run.recording.unwrap().lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }

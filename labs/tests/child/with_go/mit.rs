@@ -150,6 +150,7 @@ fn panics_deadlocks_and_loops_are_named_with_file_and_line() {
         ] {
             let (mut run, _) = after(command);
             run.pass_ms(further_ms);
+            assert_eq!(run.expect(&holder)["own_lock"] == true, further_ms == 0, "{command}");
             let place = run.expect(&holder)["source"][0].as_str().unwrap();
             student.assert_names(&format!("raft/{place}"), "traps.go", code);
         }

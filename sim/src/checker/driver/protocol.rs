@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::error::ChildError;
 use crate::input::json::{self, Node, Value};
-use crate::recording::{Action, ClientAction, Line, stage};
+use crate::recording::{Action, ClientAction, Event, stage};
 
 const VERSION: u64 = 1;
 /// The rules for tasks give a peer a few of these ticks to react.
@@ -247,7 +247,7 @@ impl Hello {
 #[derive(Debug)]
 pub(super) struct Response {
     /// The events in the order of their times.
-    pub(super) events: Vec<Line>,
+    pub(super) events: Vec<Event>,
     pub(super) saving: bool,
     /// True if a message of this answer tells what its sender has not saved.
     pub(super) unsaved: bool,
@@ -288,8 +288,8 @@ impl Response {
     }
 }
 
-fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Line, String> {
-    let read = Line::read(line).map_err(|error| error.reason())?;
+fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Event, String> {
+    let read = Event::read(line).map_err(|error| error.reason())?;
     match &read.action {
         Action::Client(action)
             if matches!(**action, ClientAction::Request(_) | ClientAction::CallFailed { .. }) =>
@@ -304,12 +304,12 @@ fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Line, String> {
         | Action::Apply { .. }
         | Action::Send { .. }
         | Action::Timeout { .. }
-        | Action::Note { .. }
+        | Action::Note(_)
         | Action::Members { .. }
         | Action::SnapshotBytes { .. }
         | Action::Blocked { .. }
         | Action::Crash { error: Some(_), .. } => {
-            Ok(Line { at_us: time(line, "at", from_us, to_us)?.unwrap_or(to_us), ..read })
+            Ok(Event { at_us: time(line, "at", from_us, to_us)?.unwrap_or(to_us), ..read })
         }
         _ => Err(OWN_LINE.into()),
     }

@@ -14,7 +14,7 @@ use super::stored::{PROGRAM, StoredRun};
 use crate::digest::fingerprint;
 use crate::recording::facts::{has_panic, stage_of};
 use crate::recording::harm::is_harmless;
-use crate::recording::{Action, Event, Finding, Header, Line, Origin, Recording, Symptom};
+use crate::recording::{Action, Event, Finding, Header, Recording, Symptom};
 use crate::scenario::shrink::shrink;
 
 /// The recording keeps the events of this period after an invariant is broken, to show the first
@@ -164,7 +164,7 @@ impl Run {
             .first()
             .copied()
             .map(Defect::Rule));
-        // The digest is released, so it covers only the events up to the first defect.
+        // The digests in stored `.answers` files cover only the events up to the first defect.
         let mut run = Self::finish(history, plan, defect, is_complete);
         run.stored.runs_as = release.map(String::from);
         let failures = |it: &Recording| it.findings().len() + usize::from(has_panic(it));
@@ -197,7 +197,7 @@ impl Run {
             _ => String::new(),
         };
         let at_us = events.last().map_or(0, |last| last.at_us);
-        events.push(Line::new(at_us, Action::End { passed: defect.is_none(), text }));
+        events.push(Event::new(at_us, Action::End { passed: defect.is_none(), text }));
         let digest = digest(&events);
         let stored = StoredRun {
             plan: plan.clone(),
@@ -284,20 +284,19 @@ fn header(history: &History, plan: &Plan) -> Header {
     Header { peers, made_by, test: plan.to_string(), members_change, ..Header::default() }
 }
 
-fn judged(header: Header, hello: &Hello, plan: &Plan, events: Vec<Line>) -> Recording {
+fn judged(header: Header, hello: &Hello, plan: &Plan, events: Vec<Event>) -> Recording {
     let (stage, tasks) = (hello.stage, hello.tasks);
     let steady = tasks && matches!(plan.faults, Faults::Directed { .. });
     let elections_only = stage.is_none() && !hello.has_commands();
-    let origin =
-        Origin { hidden_faults: true, stage, tasks, steady, elections_only, ..Origin::default() };
-    Recording::of_lines(header, origin, events, Vec::new())
+    let header = Header { hidden_faults: true, stage, tasks, steady, elections_only, ..header };
+    Recording::new(header, events)
 }
 
 fn recording_until(history: &History, plan: &Plan, end_us: u64) -> Recording {
     let mut events =
         Vec::from_iter(history.events.iter().take_while(|it| it.at_us <= end_us).cloned());
     let at_us = events.last().map_or(0, |last| last.at_us);
-    events.push(Line::new(at_us, Action::End { passed: false, text: String::new() }));
+    events.push(Event::new(at_us, Action::End { passed: false, text: String::new() }));
     judged(header(history, plan), &history.hello, plan, events)
 }
 
@@ -347,10 +346,14 @@ fn cut_after(history: &mut History, plan: &Plan, ends_run: EndsRun, symptom: Sym
 
 /// Computes the digest of the events. It skips notes, sources and the final text, so that new
 /// wording does not change the digest.
-fn digest(events: &[Line]) -> u64 {
-    let is_text = |line: &&Line| matches!(line.action, Action::Note { .. } | Action::End { .. });
-    let text = |line: &Line| Event { at_us: line.at_us, action: line.action.clone() }.to_string();
+fn digest(events: &[Event]) -> u64 {
+    let is_text = |line: &&Event| matches!(line.action, Action::Note(_) | Action::End { .. });
     fingerprint(
-        events.iter().filter(|line| !is_text(line)).map(text).collect::<String>().as_bytes(),
+        events
+            .iter()
+            .filter(|line| !is_text(line))
+            .map(Event::bare_line)
+            .collect::<String>()
+            .as_bytes(),
     )
 }

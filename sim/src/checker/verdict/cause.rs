@@ -10,9 +10,7 @@ use crate::recording::harm::is_harmless;
 use crate::recording::raftstore::{RaftstoreFinding, RaftstoreRule, raftstore_findings};
 use crate::recording::source::{Quote, quotes_of};
 use crate::recording::stall::Diagnosis;
-use crate::recording::wrong_message::{
-    MessageRule, WrongMessage, wrong_message_behind, wrong_message_behind_stall,
-};
+use crate::recording::wrong_message::{MessageRule, WrongMessage};
 use crate::recording::{Finding, Recording, Symptom};
 use crate::scenario::wording::TextStyle;
 
@@ -41,7 +39,7 @@ pub enum Harm {
 impl Harm {
     fn of(recording: &Recording, finding: &Finding) -> Self {
         use Invariant::*;
-        match (finding.symptom, finding.violation.invariant) {
+        match (finding.symptom.as_violation(), finding.violation.invariant) {
             _ if is_harmless(recording, finding) => Self::Minor,
             (_, invariant) if invariant.is_liveness() => Self::NoProgress,
             (_, StateMachineSafety | SnapshotFidelity | Truncation | LeaderCompleteness)
@@ -94,7 +92,7 @@ pub struct Cause {
     pub quote: Option<Quote>,
     /// True for a deadlock in which a thread waits for a lock that it holds itself.
     pub is_self_deadlock: bool,
-    /// The symptom of its finding.
+    /// The violation of its finding, or the one that a wrong message risks.
     pub(super) symptom: Option<Symptom>,
     /// The number of the event in which that showed.
     pub(super) event: Option<u64>,
@@ -146,8 +144,16 @@ impl Cause {
     }
 
     fn new(signature: Signature, harm: Harm, line: String) -> Self {
-        let (finding, quote, is_self_deadlock, symptom, event) = Default::default();
-        Self { signature, harm, finding, line, quote, is_self_deadlock, symptom, event }
+        Self {
+            signature,
+            harm,
+            finding: None,
+            line,
+            quote: None,
+            is_self_deadlock: false,
+            symptom: None,
+            event: None,
+        }
     }
 
     fn at(signature: Signature, harm: Harm, headline: &str, quote: Option<Quote>) -> Self {
@@ -196,12 +202,12 @@ impl Cause {
             harm: Harm::of(recording, finding),
             finding: Some(position),
             is_self_deadlock: false,
-            symptom: Some(finding.symptom),
+            symptom: Some(finding.symptom.as_violation()),
             event: Some(finding.moment().events),
             line: with_place(&headline, quote.as_ref()),
             quote,
         }
-        .traced_to(wrong_message_behind(recording, finding), recording)
+        .traced_to(finding.wrong_message.as_ref(), recording)
     }
 
     fn of_raftstore(RaftstoreFinding { rule, quote, .. }: &RaftstoreFinding<'_>) -> Self {
@@ -223,7 +229,7 @@ impl Cause {
             is_self_deadlock: row.is_self_deadlock(recording),
             ..Self::at(Signature::Stall(diagnosis), Harm::NoProgress, &headline, quote)
         };
-        Some(cause.traced_to(wrong_message_behind_stall(recording), recording))
+        Some(cause.traced_to(stall.wrong_message.as_ref(), recording))
     }
 
     fn of_panic(recording: &Recording) -> Option<Self> {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::cause::{Cause, Harm};
 use super::chains::roots;
-use super::name::is_released_key_of_elections;
+use super::stored_keys::is_key_of_elections;
 use crate::checker::driver::{Faults, Run};
 use crate::invariants::Invariant;
 use crate::recording::contents::applies_to_elections;
@@ -56,7 +56,7 @@ pub struct Baseline {
     failures: u16,
     /// The invariants that were checked in each run with the cause.
     invariants: BTreeSet<String>,
-    /// Version 0.5.0 did not store them.
+    /// A known cause of 0.5.0 has none.
     #[serde(default)]
     circumstances: Option<Circumstances>,
 }
@@ -100,7 +100,7 @@ impl Observation {
         let mut new = Self::new(causes, run.is_complete, Some(coverage_of(&run.recording)));
         new.violated.extend(run.symptoms.iter().copied().map(invariant_of_symptom));
         let is_directed = matches!(run.stored.plan.faults, Faults::Directed { .. });
-        new.early_symptoms.clone_from(&run.early_symptoms);
+        new.early_symptoms = run.early_symptoms.iter().map(|it| it.as_violation()).collect();
         let Run { has_recovery, has_later_error, .. } = *run;
         Self { is_directed, has_recovery, has_later_error, ..new }
     }
@@ -166,8 +166,7 @@ impl Baseline {
         if !self.needs_recording() {
             return run.is_complete;
         }
-        // Version 0.5.0 checked the logs even of a Raft that cannot replicate yet.
-        let is_of_elections = run.elects_only && is_released_key_of_elections(&self.key);
+        let is_of_elections = run.elects_only && is_key_of_elections(&self.key);
         let is_needed = |id: &&String| {
             !is_of_elections
                 || Invariant::TABLE.iter().any(|it| it.id() == *id && applies_to_elections(*it))

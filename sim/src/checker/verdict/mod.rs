@@ -24,6 +24,7 @@ pub(crate) mod gap;
 mod name;
 pub(crate) mod regions;
 pub(crate) mod scenarios;
+pub(crate) mod stored_keys;
 pub(crate) mod test_run;
 
 use self::gap::Gap;
@@ -89,7 +90,7 @@ impl Failure {
             || !raftstore_findings(recording).is_empty()
         {
             Some(Self::Violation)
-        } else if recording.origin.set_aside.is_some() {
+        } else if recording.header.set_aside.is_some() {
             None
         } else if stall_in(recording).is_some() {
             Some(Self::Stall)
@@ -104,7 +105,7 @@ impl Failure {
 impl Verdict {
     /// The verdict on one recording.
     pub fn of(recording: &Recording) -> Self {
-        let set_aside = recording.origin.set_aside.clone().map(Gap::Other);
+        let set_aside = recording.header.set_aside.clone().map(Gap::Other);
         Self::of_runs(Failure::of(recording), coverage_of(recording), Vec::from_iter(set_aside))
     }
 

@@ -10,7 +10,7 @@ pub fn region_to_show(regions: &[Recording]) -> usize {
     let rank = |at: &usize| {
         let region = &regions[*at];
         let is_explained = Cause::all_in(region).iter().any(Cause::has_consequences);
-        let has_failed = !region.origin.fails_elsewhere
+        let has_failed = !region.header.fails_elsewhere
             && region.test_result().is_some_and(|(passed, _)| !passed);
         let of_raft = region.findings().iter().map(|it| it.moment().at_us);
         let first_us =

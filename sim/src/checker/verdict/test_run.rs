@@ -75,7 +75,7 @@ impl TestFacts<'_> {
             None => (TestResult::Passed, None),
         };
         if let Some(recording) = recording {
-            recording.origin.set_aside = set_aside.map(String::from);
+            recording.header.set_aside = set_aside.map(String::from);
         }
         (result, causes)
     }

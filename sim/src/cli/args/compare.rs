@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use raft_sim::comparison::SettingChange;
+use raft_sim::timeline::comparison::SettingChange;
 use raft_sim::{Reads, Span};
 
 use super::{RunSelection, bug};

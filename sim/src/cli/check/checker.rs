@@ -8,7 +8,7 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use raft_labs::Part;
-use raft_sim::internal::verdict::{Baseline, Cause, Gap};
+use raft_sim::internal::verdict::{Baseline, Cause, Gap, unit_test_named};
 use serde_json::{Value, json};
 
 use super::known::{Folder, Known, RERUNS, Reproducer};
@@ -66,7 +66,6 @@ impl<'a> Checker<'a> {
         let searches = Search::all(code, args.search_time());
         tracker.borrow_mut().has_cluster_tests =
             searches.iter().any(|it| it.command == Command::Stress && !it.is_of_unit_tests);
-        let (retried, results, stops, listed, race_obstacle) = Default::default();
         Self {
             args,
             code,
@@ -75,12 +74,12 @@ impl<'a> Checker<'a> {
             searches,
             summary,
             tracker,
-            retried,
-            results,
-            stops,
-            listed,
+            retried: Vec::new(),
+            results: Vec::new(),
+            stops: Vec::new(),
+            listed: Vec::new(),
             unit_tests: Vec::new(),
-            race_obstacle,
+            race_obstacle: None,
         }
     }
 
@@ -113,11 +112,8 @@ impl<'a> Checker<'a> {
         // A failed build is reported with its search.
         let built = self.searches[at].built(self.args, &mut self.summary, self.out);
         self.unit_tests = built.map(|it| it.names()).unwrap_or_default();
-        // Version 0.5.0 knew a failed unit test by the words of its message, and named it after the
-        // first test that printed them.
         for Known { name, reproducer, baseline, .. } in &mut self.tracker.borrow_mut().known {
-            let test = name.strip_prefix("test/").map(|it| it.split('-').next().unwrap_or(it));
-            if let Some(test) = self.unit_tests.iter().find(|it| Some(it.as_str()) == test) {
+            if let Some(test) = unit_test_named(name, &self.unit_tests) {
                 (baseline.key, reproducer.test) = (format!("test/{test}"), test.clone());
             }
         }

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use raft_labs::Lab;
 use raft_sim::internal::verdict::{Failure, Gap, Verdict};
+use raft_sim::sharing::csv;
 use serde_json::{Value, json};
 
 use super::time_limit::{self, End};
@@ -36,7 +37,7 @@ pub(super) fn check(args: &CheckArgs, out: &Output) -> Result<u8, Stop> {
     // A wrong handout is the teacher's mistake, and must not become the row of each lab.
     args.tests.as_deref().map(Lab::find).transpose()?;
     interrupt::catch()?;
-    out.say(&COLUMNS.join(","));
+    out.say(&csv::row(COLUMNS));
     let mut codes = Vec::new();
     for (number, folder) in (1..).zip(&args.folders) {
         let start = Instant::now();
@@ -51,7 +52,7 @@ pub(super) fn check(args: &CheckArgs, out: &Output) -> Result<u8, Stop> {
         let mut row = with_columns(report, has_timed_out);
         (row["lab"], row["seconds"]) =
             (json!(folder.to_string_lossy()), json!(start.elapsed().as_secs()));
-        out.say(&COLUMNS.map(|column| cell(&row[column])).join(","));
+        out.say(&csv::row(COLUMNS.map(|column| cell(&row[column]))));
         out.tell(&row);
         codes.push(code);
     }
@@ -116,19 +117,11 @@ fn with_columns(mut report: Value, has_timed_out: bool) -> Value {
     joined(report, columns)
 }
 
-/// A cell in one line, which no spreadsheet takes for a formula.
+/// A cell in one line.
 fn cell(value: &Value) -> String {
-    let text = match value {
-        Value::Null => return String::new(),
+    match value {
+        Value::Null => String::new(),
         Value::String(text) => printable(text),
-        number => return number.to_string(),
-    };
-    // In many locales, a spreadsheet begins a cell after each semicolon.
-    let escaped =
-        |part: &str| match part.trim_start_matches([' ', '"']).starts_with(['=', '+', '-', '@']) {
-            true => format!("'{part}"),
-            false => part.into(),
-        };
-    let text = Vec::from_iter(text.split(';').map(escaped)).join(";");
-    if text.contains([',', '"', ';']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
+        number => number.to_string(),
+    }
 }

@@ -6,6 +6,7 @@
 use raft_sim::TextStyle;
 use raft_sim::internal::verdict::{Presentation, Verdict};
 use serde::Serialize;
+use textwrap::core::display_width;
 
 use super::details::{in_full, shortened};
 use super::score::Score;
@@ -219,5 +220,5 @@ fn how_to_see(file: &str) -> String {
     };
     // A command is not wrapped, so that it can be copied.
     let line = format!("{title:14}{text}");
-    if line.chars().count() <= COLUMNS { line } else { text }
+    if display_width(&line) <= COLUMNS { line } else { text }
 }

@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use raft_labs::Lab;
 use raft_sim::internal::verdict::{Cause, Observation, Signature};
+use textwrap::core::display_width;
 
 use super::details::{in_full, short_place};
 use super::known::{CONFIRMATIONS, Folder, Known, Reproducer, file_stem, shortened};
@@ -270,7 +271,7 @@ impl Tracker {
     fn say_line(&self, colour: Colour, word: &str, name: &str, detail: &str) {
         let word = self.out.paint(colour, &format!("{word:11}"));
         let rest = match format!("{name:NAME_COLUMNS$}  {detail}").trim_end() {
-            rest if STATUS_COLUMNS + rest.chars().count() <= COLUMNS => rest.to_owned(),
+            rest if STATUS_COLUMNS + display_width(rest) <= COLUMNS => rest.to_owned(),
             _ => format!("{name}\n{:STATUS_COLUMNS$}{detail}", ""),
         };
         let text = format!("{:4}s  {word}  {rest}", self.start.elapsed().as_secs());

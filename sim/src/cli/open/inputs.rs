@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use raft_sim::recording::import::{self, Patterns};
+use raft_sim::log_import::{self, Patterns};
 use raft_sim::{SharedRun, looks_like_link};
 
 use super::simulated;
@@ -92,7 +92,7 @@ fn recognise(text: String, path: &Path, out: &Output) -> Result<(Kind, String), 
         Err("the file is empty".into())
     } else if text.trim_start().starts_with("{\"trace\"") {
         Ok((Kind::Simulated, simulated::of_trace(&text, out)?))
-    } else if import::is_recording(&text) {
+    } else if log_import::is_recording(&text) {
         Ok((Kind::Recording, text))
     } else if Patterns::is_file(&text) {
         Ok((Kind::Patterns, text))

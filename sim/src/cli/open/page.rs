@@ -1,11 +1,12 @@
 //! The files of the page: those that `sim/build.rs` has put into the program, or those of a folder.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{MAIN_SEPARATOR, Path};
 use std::{env, fs, io};
 
 use bytes::Bytes;
 use raft_server::INDEX;
+use walkdir::WalkDir;
 
 use crate::output::Output;
 
@@ -29,15 +30,14 @@ this raft-sim was built without the playground. In a clone of the repository, ei
 /// There is no page. The message says how to get it.
 pub(super) fn files(out: &Output) -> Result<Files, String> {
     if let Some(folder) = env::var_os(DIST).filter(|folder| !folder.is_empty()) {
-        let (folder, mut files) = (Path::new(&folder), Files::new());
+        let folder = Path::new(&folder);
         if !folder.join(INDEX).is_file() {
             return Err(format!(
                 "{DIST} is set to {}, which does not contain {INDEX}",
                 folder.display()
             ));
         }
-        add_folder(folder, "", &mut files).map_err(|error| format!("{DIST}: {error}"))?;
-        return Ok(files);
+        return files_in(folder).map_err(|error| format!("{DIST}: {error}"));
     }
     let files: Files = CARRIED.iter().map(|&(name, bytes)| (name.into(), bytes.into())).collect();
     if !files.is_empty() {
@@ -49,15 +49,14 @@ pub(super) fn files(out: &Output) -> Result<Files, String> {
     })
 }
 
-fn add_folder(folder: &Path, prefix: &str, files: &mut Files) -> io::Result<()> {
-    for file in fs::read_dir(folder)? {
-        let file = file?;
-        let name = format!("{prefix}{}", file.file_name().display());
-        if file.file_type()?.is_dir() {
-            add_folder(&file.path(), &format!("{name}/"), files)?;
-        } else {
-            files.insert(name, fs::read(file.path())?.into());
+fn files_in(folder: &Path) -> io::Result<Files> {
+    let mut files = Files::new();
+    for entry in WalkDir::new(folder) {
+        let path = entry?.into_path();
+        if path.is_file() {
+            let name = path.strip_prefix(folder).unwrap_or(&path).to_string_lossy();
+            files.insert(name.replace(MAIN_SEPARATOR, "/"), fs::read(&path)?.into());
         }
     }
-    Ok(())
+    Ok(files)
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use raft_labs::ChildProgram;
 use raft_sim::PROGRAM_VERSION;
-use raft_sim::foreign::{Check, Program, Run, StoredRun, check_protocol};
+use raft_sim::checker::driver::{Check, Program, Run, StoredRun, check_protocol};
 use raft_sim::internal::verdict::{Gap, Verdict};
 use raft_sim::internal::{ReplayDifference, program_of, repeat_run, scenarios_for, verify_answers};
 use serde_json::{Value, json};

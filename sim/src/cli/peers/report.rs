@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::rc::Rc;
 
-use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Program, Run};
+use raft_sim::checker::driver::{ChildError, Defect, Directed, Faults, Program, Run};
 use raft_sim::internal::stages::Mistake;
 use raft_sim::internal::verdict::{Cause, Verdict};
 use raft_sim::internal::{panic_in, shrink_keeping, stage_of, stall_in};

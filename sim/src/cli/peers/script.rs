@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
-use raft_sim::foreign::Program;
+use raft_sim::checker::driver::Program;
+use raft_sim::input::text::DecodedText;
 use raft_sim::internal::stages::{CODE_BYTES_MAX, FILE, Mistake, QuickJs, Script};
-use raft_sim::text;
 use serde_json::json;
 use tempfile::TempDir;
 
@@ -75,10 +75,10 @@ fn compile(path: &Path) -> Result<Script, String> {
     // Enough to see that a file is too large, in any encoding.
     let (most, mut bytes) = (4 * CODE_BYTES_MAX as u64, Vec::new());
     let read = File::open(path).and_then(|file| file.take(most).read_to_end(&mut bytes));
-    let code = match read.map_err(|error| failed(&error))? as u64 {
-        length if length == most => String::from_utf8_lossy(&bytes).into_owned(),
-        _ => text::decode(&bytes).map_err(|error| failed(&error))?.to_string(),
-    };
+    let is_cut = read.map_err(|error| failed(&error))? as u64 == most;
+    let code = DecodedText::decode(&bytes)
+        .and_then(|code| if is_cut { Ok(code.lossy()) } else { code.exact() })
+        .map_err(|error| failed(&error))?;
     Script::compile(&code, &QuickJs::start)
         .map_err(|it| printable_lines(&describe(path, &code, &it)))
 }

@@ -7,7 +7,7 @@ use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 use std::time::Instant;
 
-use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Plan, Run};
+use raft_sim::checker::driver::{ChildError, Defect, Directed, Faults, Plan, Run};
 use raft_sim::internal::stages::with_sources;
 use raft_sim::internal::verdict::{Asked, Cause, FailedRun, Failure, Observation, Searched};
 use raft_sim::internal::{Feature, coverage_of, needs_of, scenarios_for};
@@ -63,19 +63,18 @@ pub(super) fn search(
         None => Progress::new(out, "runs", (seeds.end - seeds.start).saturating_add(directed)),
     };
     let (searched, start) = (Searched::new(asked.clone()), Instant::now());
-    let (runs, failed, hangs, virtual_us, slow, error) = Default::default();
     let mut search = Search {
         subject,
         summary,
         searched,
         progress,
         start,
-        runs,
-        failed,
-        hangs,
-        virtual_us,
-        slow,
-        error,
+        runs: 0,
+        failed: 0,
+        hangs: 0,
+        virtual_us: 0,
+        slow: Vec::new(),
+        error: None,
     };
     let early_end = search.run_directed(&asked.scenarios).or_else(|| search.run_random(seeds));
     search.progress.clear();

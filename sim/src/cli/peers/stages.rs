@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use raft_sim::foreign::{ChildError, Directed, Program, Run};
+use raft_sim::checker::driver::{ChildError, Directed, Program, Run};
 use raft_sim::internal::stages::{Outcome, StageCheck, Tally, with_sources};
 use raft_sim::internal::verdict::{Failure, Gap, Verdict};
 use raft_sim::internal::{Coverage, Feature, announced_stage, at_stage, coverage_of, needs_of};

@@ -3,6 +3,7 @@
 use raft_labs::record::Test;
 use raft_sim::internal::verdict::TestResult;
 use serde_json::{Value, json};
+use textwrap::core::display_width;
 
 use crate::output::{Colour, Output};
 
@@ -88,10 +89,11 @@ impl Table {
 }
 
 fn lay_out(rows: &[(&str, Counts)], out: &Output) -> Vec<String> {
-    let width = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or_default();
+    let width = rows.iter().map(|(name, _)| display_width(name)).max().unwrap_or_default();
     let mut lines = vec![format!("{:width$}  passed  failed    violations  set aside", "test")];
     for (name, Counts { passed, failed, broken, set_aside, skipped }) in rows {
-        let line = format!("{name:width$}  {passed:6}  {failed:6}  {broken:12}  {set_aside:9}");
+        let padding = " ".repeat(width - display_width(name));
+        let line = format!("{name}{padding}  {passed:6}  {failed:6}  {broken:12}  {set_aside:9}");
         lines.push(match (failed + broken, skipped) {
             (1.., _) => out.paint(Colour::Red, &line),
             (0, 1..) => format!("{line}  ({skipped} skipped)"),

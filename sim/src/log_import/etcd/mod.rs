@@ -76,7 +76,7 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
         }
         let actions = peers[at].follow(line, &mut in_flight, spare_entries);
         spare_entries = (spare_entries + ENTRIES_PER_LINE).saturating_sub(peers[at].derived());
-        events.extend(actions.into_iter().map(|action| Event { at_us, action }));
+        events.extend(actions.into_iter().map(|action| Event::new(at_us, action)));
     }
     if events.is_empty() {
         return Err(RecordingError::NoEvents(None));
@@ -93,7 +93,7 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
         members_change: lines.iter().any(has_other_voters),
         ..Header::default()
     };
-    Ok(Recording::with_problems(header, events, problems))
+    Ok(Recording::of_file(header, events, Vec::new(), problems))
 }
 
 fn read_line(text: &str, number: usize) -> Result<Line, JsonError> {

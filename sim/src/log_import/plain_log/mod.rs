@@ -25,7 +25,7 @@ use super::exported::as_lines;
 use super::pattern::{LogEvent, quoted};
 use super::runs::{self, Extent, Run};
 use crate::input::colour::without_colours;
-use crate::recording::source::{Origin, QUOTED_CHARS_MAX, add_quotes};
+use crate::recording::source::{QUOTED_CHARS_MAX, add_quotes};
 use crate::recording::{Header, Recording};
 
 /// A recording quotes all matched lines if there are at most this many. Otherwise it quotes those
@@ -123,9 +123,9 @@ fn extent(file: &LogFile<'_>, patterns: &Patterns) -> Extent {
 fn recording(files: Vec<LogFile<'_>>, logs: &[(&str, &str)], patterns: &Patterns) -> Run {
     let (are_proposed, is_etcd) = (patterns.are_proposed, patterns.etcd_line.is_some());
     // A log does not say when its tester cuts a link.
-    let mut origin = Origin { hidden_faults: true, ..Origin::default() };
+    let mut header = Header { hidden_faults: true, members_change: is_etcd, ..Header::default() };
     let count = |which: usize| files.iter().map(|file| file.understood[which]).sum();
-    origin.understood = Some([count(0), count(1)]);
+    header.understood = Some([count(0), count(1)]);
     let names = files.iter().map(|file| file.name.to_owned()).collect();
     let mut doubts: Vec<_> = files.iter().flat_map(|file| file.doubts.clone()).collect();
     let failure = files.iter().find_map(|file| file.failure.clone());
@@ -140,27 +140,27 @@ fn recording(files: Vec<LogFile<'_>>, logs: &[(&str, &str)], patterns: &Patterns
     doubts.extend(is_etcd.then(|| (Doubt::EtcdLog, String::new())));
     doubts.extend(assumed);
     doubts.extend(are_proposed.then(|| (Doubt::Proposed, String::new())));
-    origin.set_aside = doubts.iter().find_map(|(doubt, place)| doubt.gap(place));
+    header.set_aside = doubts.iter().find_map(|(doubt, place)| doubt.gap(place));
     for (doubt, place) in doubts {
-        origin.doubts.entry(doubt.key().into()).or_insert(place);
+        header.doubts.entry(doubt.key().into()).or_insert(place);
     }
     let quotes_all = lines().count() <= QUOTED_LINES_MAX;
     for line in lines().filter(|_| quotes_all) {
-        origin.quotes.insert(line.place(), line.text.chars().take(QUOTED_CHARS_MAX).collect());
+        header.quotes.insert(line.place(), line.text.chars().take(QUOTED_CHARS_MAX).collect());
     }
-    let steps = lines().all(|line| line.time_us.is_none());
+    header.steps = lines().all(|line| line.time_us.is_none());
     // A case that begins in the middle of a run lacks the lines before it.
-    let incomplete = are_proposed || origin.set_aside.is_some();
-    let header = Header { steps, members_change: is_etcd, incomplete, ..Header::default() };
-    let mut text = format!("{header}\n{origin}\n");
+    header.incomplete = are_proposed || header.set_aside.is_some();
+    let mut text = String::new();
     for event in &events {
         write_event(&mut text, event);
     }
-    if !quotes_all && let Ok(mut recording) = Recording::read(&text) {
+    if !quotes_all && let Ok(mut recording) = Recording::read(&format!("{header}\n{text}")) {
         let log = |file: &str| logs.iter().find(|(name, _)| *name == file).map(|(_, log)| *log);
-        text += &add_quotes(&mut recording, "", &|file| Some(without_colours(log(file)?).into()));
-        text.push('\n');
+        add_quotes(&mut recording, "", &|file| Some(without_colours(log(file)?).into()));
+        header.quotes = recording.header.quotes;
     }
+    text.insert_str(0, &format!("{header}\n"));
     Run { files: names, text }
 }
 

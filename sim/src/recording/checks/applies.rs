@@ -54,7 +54,7 @@ impl Apply {
 
 /// Returns true if the recorder is known to write a line for each snapshot that a service gets.
 pub(super) fn sees_all_snapshots(recording: &Recording) -> bool {
-    recording.course() != Course::None || recording.origin.stage.is_some()
+    recording.course() != Course::None || recording.header.stage.is_some()
 }
 
 impl Applies {
@@ -71,7 +71,7 @@ impl Applies {
                     // Where tasks are binding, a service is known to begin empty.
                     let empty = Apply { place, index: 0, of: Applied::SavedSnapshot };
                     self.latest[position(place.id)] =
-                        change.recording.origin.tasks.then_some(empty);
+                        change.recording.header.tasks.then_some(empty);
                     self.snapshot_at_start[position(place.id)] = change.peer.log.snapshot_index();
                 }
                 Observation::Line(Action::Apply { index, snapshot: true, .. }) => {

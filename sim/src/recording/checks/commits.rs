@@ -147,7 +147,7 @@ fn check_decision(change: &Change<'_>, commit: Commit, findings: &mut Findings<'
     }
     if let Some(term) = in_term.filter(|term| change.peer.leads() && *term != entry.term)
         && change.before.commit.is_some()
-        && stage::is_reached(change.recording.origin.stage, stage::COMMIT_SAFELY)
+        && stage::is_reached(change.recording.header.stage, stage::COMMIT_SAFELY)
     {
         let before = (change.earlier(), Evidence::Leads { peer: Peer(place.id), term });
         findings.add(Symptom::OldTermCommitted, Some(entry.index), [before, commit.fact()]);

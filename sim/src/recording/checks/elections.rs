@@ -57,7 +57,7 @@ impl Elections {
             messages.filter(move |message| message.kind == kind)
         };
         // The peer protocol reports each message. So if nobody grants a vote, nobody has sent one.
-        let would_see = recording.origin.is_of_driver()
+        let would_see = recording.header.is_of_driver()
             && sent(MessageType::Vote).next().is_some()
             && sent(MessageType::VoteResponse).all(|response| response.reject.is_some());
         Self {
@@ -85,7 +85,7 @@ impl Elections {
         // Ignore votes in lost messages. To crash a peer, a test first disconnects the peer and
         // then copies its disk. The peer may still vote after the copy, but such a vote never
         // arrives. The editor's stages crash a peer at once.
-        let sent = change.sent().filter(|sent| !sent.is_lost || change.recording.origin.tasks);
+        let sent = change.sent().filter(|sent| !sent.is_lost || change.recording.header.tasks);
         let ballots = sent.filter_map(|sent| Ballot::in_message(change, &sent));
         for ballot in ballots.chain(self.ballot_in_state(change)) {
             let first = *self.votes.entry((place.id, ballot.term)).or_insert(ballot);

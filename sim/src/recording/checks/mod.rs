@@ -138,7 +138,7 @@ fn finding(
     let entry = index.and_then(|index| Some(EntryId::new(peer.log.term(index)?, index)));
     let evidence = Box::new([before, now]);
     let violation = Violation::new(symptom.invariant(), moment.at_us, *id, entry, evidence);
-    Finding { symptom, violation, index, sightings }
+    Finding { symptom, violation, index, sightings, wrong_message: None }
 }
 
 /// Rebuilds the state of peer `id` at `event` by replaying its lines. The checks keep no earlier
@@ -213,7 +213,7 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, Vec<WrongMessage>, 
                 skips = is_staged(&recording.events[recording.lines_of(event).end..]);
                 has_skipped |= skips;
             }
-            peers.iter_mut().for_each(|peer| peer.follow_cluster(&lines[0].action, recording));
+            peers.iter_mut().for_each(|peer| peer.follow_cluster(&lines[0].action));
             if !skips {
                 progress::check_deadline(event, &checks.applies, &peers, &mut findings);
             }
@@ -244,7 +244,7 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, Vec<WrongMessage>, 
     }
     clients::report(&mut findings);
     let mut breaches = breaches.trusted(recording);
-    if recording.origin.elections_only {
+    if recording.header.elections_only {
         findings.all.retain(|finding| finding.symptom.is_of_elections());
         breaches.retain(|breach| breach.stage(recording) < stage::REPLICATE);
     }

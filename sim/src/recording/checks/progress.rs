@@ -30,7 +30,7 @@ pub(super) fn check_deadline(
     let peer = |id: &u64| &cluster[position(*id)];
     // A leader keeps its role in a deadlock, and without commands only the terms of the others tell.
     let term = ids.iter().filter_map(|id| peer(id).state.term).max();
-    let is_stale = |id| recording.origin.elections_only && peer(id).state.term < term;
+    let is_stale = |id| recording.header.elections_only && peer(id).state.term < term;
     let leads = |id| peer(id).leads() && !is_stale(id);
     if recording.has(Content::Roles) && !ids.iter().any(leads) {
         return findings.add(

@@ -43,7 +43,7 @@ impl Quiet {
             && !recording.header.incomplete;
         let without_hidden_faults = match can_tell {
             false => Vec::new(),
-            true if recording.origin.hidden_faults => expected.collect(),
+            true if recording.header.hidden_faults => expected.collect(),
             true => vec![(0, u64::MAX)],
         };
         let connected = Connected::new(&recording.header.peers);

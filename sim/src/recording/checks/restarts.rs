@@ -116,7 +116,7 @@ fn confirmed_entry(change: &Change<'_>, sent: &OutgoingMessage<'_>) -> Option<En
     };
     let term = match log.entry(index) {
         Some(entry) => entry.term,
-        None => log.term(index).filter(|_| index > 0 && change.recording.origin.stage.is_some())?,
+        None => log.term(index).filter(|_| index > 0 && change.recording.header.stage.is_some())?,
     };
     Some(EntryId::new(term, index))
 }

@@ -102,7 +102,7 @@ impl LogIndexes {
         for (line, event) in recording.events.iter().enumerate() {
             let id = event.action.peer().map_or(0, |number| recording.id_of(number));
             let Some(peer) = peers.get_mut(position(id)) else {
-                peers.iter_mut().for_each(|peer| peer.follow_cluster(&event.action, recording));
+                peers.iter_mut().for_each(|peer| peer.follow_cluster(&event.action));
                 if event.action == Action::Case {
                     found.cases.push(recording.moment_of(line).events);
                 }

@@ -19,7 +19,7 @@ const WAIT_IN_TEST_US: u64 = 10_000_000;
 fn deadlines(recording: &Recording) -> Vec<(Deadline, u64)> {
     let (mut connected, mut last_fault_us) = (Connected::new(&recording.header.peers), 0);
     let mut deadlines = Vec::new();
-    for (line, Event { at_us, action }) in recording.events.iter().enumerate() {
+    for (line, Event { at_us, action, .. }) in recording.events.iter().enumerate() {
         last_fault_us = if connected.follow(action) { *at_us } else { last_fault_us };
         match action {
             Action::Expect { since_us, peers, .. } => {
@@ -27,7 +27,7 @@ fn deadlines(recording: &Recording) -> Vec<(Deadline, u64)> {
                     .push((Deadline { line, since_us: *since_us, peers: peers.clone() }, *at_us));
             }
             Action::End { passed: false, .. }
-                if !recording.origin.hidden_faults
+                if !recording.header.hidden_faults
                     && last_fault_us + WAIT_IN_TEST_US <= *at_us
                     && connected.group() == recording.header.peers =>
             {
@@ -68,7 +68,7 @@ fn waiting_service(recording: &Recording, deadline: usize) -> Option<(Cause, Opt
     let mut waiting: Vec<(u64, usize)> = Vec::new();
     for (line, event) in recording.events[..deadline].iter().enumerate() {
         match event.action {
-            Action::Blocked { peer, how: Blockage::ServiceWaits } => waiting.push((peer, line)),
+            Action::Blocked { peer, how: Blockage::ServiceWaits, .. } => waiting.push((peer, line)),
             Action::Apply { peer, .. } | Action::Crash { peer, .. } => {
                 waiting.retain(|it| it.0 != peer);
             }
@@ -76,7 +76,7 @@ fn waiting_service(recording: &Recording, deadline: usize) -> Option<(Cause, Opt
         }
     }
     let (peer, line) =
-        waiting.into_iter().min_by_key(|(_, line)| recording.sources[*line].is_none())?;
+        waiting.into_iter().min_by_key(|(_, line)| recording.events[*line].source.is_none())?;
     Some((Cause::ServiceWaits { peer }, Some(line)))
 }
 
@@ -90,7 +90,7 @@ fn cause_in_calls(
     let Some(last) = followed.calls.iter().rfind(|call| call.line < deadline) else {
         return (Cause::Unknown, None);
     };
-    let silence_us = if recording.origin.tasks { SILENCE_IN_TASKS_US } else { SILENCE_US };
+    let silence_us = if recording.header.tasks { SILENCE_IN_TASKS_US } else { SILENCE_US };
     if at_us(last.line) + silence_us <= at_us(deadline) {
         return match last.result_line.is_some() || last.has_failed {
             true => (Cause::ClerkStopsCalling, last.result_line),
@@ -129,7 +129,7 @@ impl Recording {
     pub(in crate::recording) fn is_service_stuck(&self) -> bool {
         self.clients.faults.iter().any(|fault| {
             let Some(Deadline { line: deadline, .. }) = fault.deadline else { return false };
-            let has_line = fault.sources[1].is_some_and(|line| self.sources[line].is_some());
+            let has_line = fault.sources[1].is_some_and(|line| self.events[line].source.is_some());
             let is_recent =
                 |line: usize| self.events[line].at_us + SILENCE_US > self.events[deadline].at_us;
             matches!(fault.cause, Cause::ServiceWaits { .. }) && has_line

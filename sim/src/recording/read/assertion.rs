@@ -4,18 +4,18 @@
 
 use super::{Result, choice, flag, list, number, optional, required, source, text};
 use crate::input::json::Node;
-use crate::recording::assertion::{AssertionFact, AssertionFactKind, AssertionNote};
-use crate::recording::line::Source;
+use crate::recording::Source;
+use crate::recording::assertion::{Assertion, AssertionFact, AssertionFactKind};
 
 const FACTS_MAX: usize = 100;
 
-/// Version 0.5.0 skipped this field, so a value of another form is no damage.
-pub(super) fn of_note(note: &Node<'_>) -> Option<AssertionNote> {
+/// A recording up to 0.5.0 may have anything in this field, so another form is no damage.
+pub(super) fn of_note(note: &Node<'_>) -> Option<Assertion> {
     let assertion = note.get("assertion")?;
     let mut facts = required(assertion, "facts", |all| list(all, fact)).ok()?;
     facts.truncate(FACTS_MAX);
     let peer = required(assertion, "peer", number).ok()?;
-    Some(AssertionNote { text: required(note, "text", text).ok()?, peer, facts })
+    Some(Assertion { peer, facts })
 }
 
 fn fact(node: &Node<'_>) -> Result<AssertionFact<Source>> {

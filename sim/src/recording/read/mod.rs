@@ -7,14 +7,13 @@ use std::sync::Arc;
 
 use raft_core::StateRole;
 
-use super::line::Source;
-use super::note::NoteKind;
+use super::note::{Note, NoteKind};
 use super::raftstore::RaftstoreRule;
-use super::source::Origin;
+use super::ready::RecordedReady;
 use super::{
-    Action, Answer, AnswerOutcome, Blockage, BytesIn, ClientAction, EVENTS_MAX, Entry, Header,
-    Line, Message, MessageType, Problem, Recording, RecordingError, Request, RequestOp, State,
-    VERSION, Vote,
+    Action, Answer, AnswerOutcome, Blockage, BytesIn, ClientAction, EVENTS_MAX, Entry, Event,
+    Header, Message, MessageType, Problem, Recording, RecordingError, Request, RequestOp, Source,
+    State, VERSION, Vote,
 };
 use crate::input::json::{JsonError, JsonKind, JsonProblem, Node, Parser, Value};
 use crate::scenario::moment::Moment;
@@ -56,8 +55,8 @@ const PLACES_MAX: usize = 4;
 #[derive(Debug, Default)]
 pub struct Reader {
     header: Header,
-    origin: Origin,
-    events: Vec<Line>,
+    events: Vec<Event>,
+    readys: Vec<RecordedReady>,
     lines: usize,
     other_version: Option<u64>,
     damaged: u64,
@@ -80,7 +79,7 @@ struct Length {
 
 impl Length {
     fn read(&mut self, header: &Node<'_>) {
-        // Version 0.3.0 skipped these fields, so a value of another form is no damage.
+        // A recording up to 0.3.0 may have anything in these fields, so another form is no damage.
         self.promises += u64::from(matches!(optional(header, "counted", flag), Ok(Some(true))));
         if let Ok(Some(events)) = optional(header, "events", number) {
             self.counts += 1;
@@ -119,21 +118,15 @@ impl Reader {
             let node = parser.value()?;
             match optional(&node, "recording", number)? {
                 Some(VERSION) if ready::is_ready(&node) => self.read_ready(&node)?,
-                Some(VERSION) => self.read_header(&node)?,
+                Some(VERSION) => {
+                    self.header.read(&node)?;
+                    self.length.read(&node);
+                }
                 Some(other) => self.other_version = Some(other),
                 None if self.events.len() == EVENTS_MAX => self.too_long = true,
                 None => {
-                    let line = Line::read(&node)?;
-                    if let Action::Note { text } = &line.action
-                        && let Some(culprit) = ready::culprit(&node)
-                    {
-                        self.origin.readys.culprits.entry(text.clone()).or_insert(culprit);
-                    }
-                    if matches!(line.action, Action::Note { .. }) && self.origin.assertion.is_none()
-                    {
-                        self.origin.assertion = assertion::of_note(&node);
-                    }
-                    self.events.push(Line { at_us: required(&node, "at", time)?, ..line });
+                    let event = Event::read(&node)?;
+                    self.events.push(Event { at_us: required(&node, "at", time)?, ..event });
                 }
             }
         }
@@ -141,31 +134,11 @@ impl Reader {
     }
 
     fn read_ready(&mut self, node: &Node<'_>) -> Result<()> {
-        match &mut self.origin.readys.all {
+        match &mut self.readys {
             all if all.len() == EVENTS_MAX => self.too_long = true,
             all => all.push(ready::ready(node)?),
         }
         Ok(())
-    }
-
-    /// Merges a header into the earlier ones. Joined files have several headers.
-    fn read_header(&mut self, node: &Node<'_>) -> Result<()> {
-        let header = &mut self.header;
-        header.peers.extend(optional(node, "peers", numbers)?.unwrap_or_default());
-        for (name, field) in [("made_by", &mut header.made_by), ("test", &mut header.test)] {
-            if let Some(text) = optional(node, name, text)? {
-                *field = text;
-            }
-        }
-        header.steps |= optional(node, "steps", flag)? == Some(true);
-        header.members_change |= optional(node, "members_change", flag)? == Some(true);
-        header.incomplete |= optional(node, "incomplete", flag)? == Some(true);
-        if let Some(moment) = node.get("open_at") {
-            let events = required(moment, "events", number)?;
-            header.open_at = Some(Moment { events, at_us: required(moment, "at_us", number)? });
-        }
-        self.length.read(node);
-        self.origin.read(node)
     }
 
     /// Orders and judges the events.
@@ -191,7 +164,7 @@ impl Reader {
             self.too_long.then_some(Problem::TooLong),
         ];
         let problems = problems.into_iter().flatten().collect();
-        Recording::of_lines(self.header, self.origin, self.events, problems)
+        Recording::of_file(self.header, self.events, self.readys, problems)
     }
 }
 
@@ -203,16 +176,34 @@ pub fn read_recorded(text: &str) -> Recording {
     reader.judge()
 }
 
-impl Origin {
+impl Header {
+    /// Adds the fields of a line. A file may have several header lines.
     fn read(&mut self, node: &Node<'_>) -> Result<()> {
-        self.package = optional(node, "package", text)?.unwrap_or(self.package.clone());
+        self.peers.extend(optional(node, "peers", numbers)?.unwrap_or_default());
+        let texts = [
+            ("made_by", &mut self.made_by),
+            ("test", &mut self.test),
+            ("package", &mut self.package),
+        ];
+        for (name, field) in texts {
+            if let Some(text) = optional(node, name, text)? {
+                *field = text;
+            }
+        }
+        if let Some(moment) = node.get("open_at") {
+            let events = required(moment, "events", number)?;
+            self.open_at = Some(Moment { events, at_us: required(moment, "at_us", number)? });
+        }
+        self.steps |= optional(node, "steps", flag)? == Some(true);
+        self.members_change |= optional(node, "members_change", flag)? == Some(true);
+        self.incomplete |= optional(node, "incomplete", flag)? == Some(true);
         self.hidden_faults |= optional(node, "hidden_faults", flag)? == Some(true);
         self.tasks |= optional(node, "tasks", flag)? == Some(true);
         self.steady |= optional(node, "steady", flag)? == Some(true);
         self.elections_only |= optional(node, "elections_only", flag)? == Some(true);
         self.set_aside = optional(node, "set_aside", text)?.or(self.set_aside.take());
         self.stage = optional(node, "stage", number)?.or(self.stage);
-        // Version 0.3.0 skipped these fields, so a value of another form is no damage.
+        // A recording up to 0.3.0 may have anything in these fields, so another form is no damage.
         self.region = optional(node, "region", number).ok().flatten().or(self.region);
         self.cause = optional(node, "cause", text).ok().flatten().or(self.cause.take());
         let finding = optional(node, "finding", number).ok().flatten();
@@ -235,21 +226,26 @@ impl Origin {
     }
 }
 
-impl Line {
+impl Event {
     /// Reads a line without its time. The caller reads `at`.
     pub(crate) fn read(node: &Node<'_>) -> Result<Self> {
-        let action = Action::read(node)?;
-        let kind = matches!(action, Action::Note { .. }).then(|| node.get("kind")?.text());
-        Ok(Self {
-            at_us: 0,
-            action,
-            note: kind.flatten().as_deref().and_then(NoteKind::named),
-            source: node.get("source").and_then(source),
-        })
+        let source = node.get("source").and_then(source);
+        Ok(Self { at_us: 0, action: Action::read(node)?, source })
     }
 }
 
-/// Version 0.2.0 skipped this field, so a value of another form is no damage.
+fn note(node: &Node<'_>) -> Result<Note> {
+    let text = required(node, "text", text)?;
+    let kind = node.get("kind").and_then(Node::text).as_deref().and_then(NoteKind::named);
+    Ok(Note {
+        kind: kind.or_else(|| NoteKind::of_sentence(&text)),
+        culprit: ready::culprit(node),
+        assertion: assertion::of_note(node),
+        text,
+    })
+}
+
+/// A recording of 0.2.0 may have anything in this field, so another form is no damage.
 fn source(node: &Node<'_>) -> Option<Source> {
     let places = match &node.value {
         Value::List(places) => &places[..places.len().min(PLACES_MAX)],
@@ -298,7 +294,7 @@ impl Action {
                 Self::Partition { groups: required(node, "groups", |all| list(all, numbers))? }
             }
             "heal" => Self::Heal,
-            "note" => Self::Note { text: required(node, "text", text)? },
+            "note" => Self::Note(note(node)?.into()),
             "case" => Self::Case,
             "expect" => {
                 let peers = required(node, "peers", numbers)?;
@@ -331,6 +327,7 @@ impl Action {
             "blocked" => Self::Blocked {
                 peer: must("peer")?,
                 how: Blockage::ALL[choice(node, "how", Blockage::WORDS)?],
+                own_lock: matches!(optional(node, "own_lock", flag), Ok(Some(true))),
             },
             other => Self::Client(client_action(node, other)?.into()),
         })
@@ -478,7 +475,7 @@ fn shared_text(node: &Node<'_>) -> Result<Arc<str>> {
         return Ok(whole.into());
     }
     let start: String = whole.chars().take(CHARS_KEPT).collect();
-    let hash = raft_kv::Crc32::of(whole.as_bytes());
+    let hash = crc32fast::hash(whole.as_bytes());
     Ok(format!("{start}… ({} bytes, CRC {hash:08x})", whole.len()).into())
 }
 

@@ -1,7 +1,7 @@
 //! Reads the lines of Readys, and what a violation's note points to.
 //!
-//! Lines with `"do":"ready"` are not events. They must include `"recording":1,"counted":false`, so
-//! that version 0.4.0 treats them as header lines and skips them.
+//! Lines with `"do":"ready"` are not events. Like the lines of a header, they must include
+//! `"recording":1`, and `"counted":false`.
 //!
 //! | field | meaning |
 //! | --- | --- |
@@ -92,7 +92,7 @@ fn first_numbers<const N: usize>(node: &Node<'_>) -> Result<[u64; N]> {
     numbers(node)?.first_chunk().copied().ok_or_else(|| unexpected(node, JsonKind::List))
 }
 
-/// Version 0.4.0 skipped this field, so a value of another form is no damage.
+/// A recording up to 0.4.0 may have anything in this field, so another form is no damage.
 pub(super) fn culprit(note: &Node<'_>) -> Option<Culprit> {
     let field = |name| number(note.get("about")?.get(name)?).ok();
     let position = field("phase").and_then(|position| usize::try_from(position).ok());

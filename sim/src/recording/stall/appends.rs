@@ -17,7 +17,7 @@ const STEP_DOWN_US: u64 = 100_000;
 const REPETITIONS_MAX: usize = 3;
 
 pub(super) fn row(window: &Window<'_>) -> StallRow {
-    if window.recording.origin.elections_only {
+    if window.recording.header.elections_only {
         return window.row(Diagnosis::LaterStage, &[], &[]);
     }
     if !window.recording.would_show(Content::Messages) {

@@ -13,7 +13,7 @@ pub(super) fn row(window: &Window<'_>) -> StallRow {
         window.peers.iter().find_map(|peer| find(window, *peer))
     };
     let trouble = of_peers(deadlock).or_else(|| {
-        (window.is_long() && !window.recording.origin.elections_only).then_some(())?;
+        (window.is_long() && !window.recording.header.elections_only).then_some(())?;
         of_peers(not_applied).or_else(|| not_committed(window)).or_else(|| of_peers(not_learned))
     });
     let missing =

@@ -15,6 +15,7 @@ use self::window::Window;
 use super::course::Course;
 use super::raftstore_rule::RaftstoreRule;
 use super::source::Quote;
+use super::wrong_message::WrongMessage;
 use super::{Action, Blockage, Content, Recording};
 use crate::scenario::moment::Moment;
 
@@ -36,6 +37,8 @@ pub struct Stall {
     pub rows: [StallRow; 4],
     /// The row that explains the most.
     pub chosen: usize,
+    /// The wrong message that has caused it.
+    pub wrong_message: Option<WrongMessage>,
     /// True if the recording also violates safety.
     pub(crate) has_violation: bool,
 }
@@ -180,16 +183,10 @@ impl StallRow {
         self.quoted(recording).into_iter().find(|(action, _)| is_it(action)).map(|it| it.1)
     }
 
-    /// Returns true if the holder of a lock waits in a line that takes the same lock again.
+    /// Returns true if the holder of a lock waits for the same lock.
     pub(crate) fn is_self_deadlock(&self, recording: &Recording) -> bool {
-        let lock_in = |how| {
-            let quote = self.blocked_at(how, recording)?;
-            let code = quote.text()?;
-            let (lock, _) = code.split_once(".Lock()").or(code.split_once(".RLock()"))?;
-            // Two methods may have different names for their receiver.
-            lock.rsplit(['.', ' ']).next().map(String::from)
-        };
-        lock_in(Blockage::TookLock).is_some_and(|it| lock_in(Blockage::WaitsWithLock) == Some(it))
+        let mut actions = self.lines.iter().map(|line| &recording.events[*line].action);
+        actions.any(|action| matches!(action, Action::Blocked { own_lock: true, .. }))
     }
 
     /// Returns true if the function that took the lock has returned, and its caller locks again.
@@ -236,7 +233,7 @@ impl Stall {
             Diagnosis::NoCommands if !recording.clients.is_empty() => false,
             _ if recording.first_obstacle().is_some() => true,
             Diagnosis::Refused { .. } if row.ticks.len() >= REFUSALS_IN_ANY_CASE => true,
-            _ if recording.origin.hidden_faults => false,
+            _ if recording.header.hidden_faults => false,
             Diagnosis::NoCommands => window.until_us - window.since_us >= WITHOUT_COMMANDS_US,
             _ => true,
         };
@@ -244,7 +241,15 @@ impl Stall {
         let has_violation =
             recording.findings.iter().any(|it| !it.violation.invariant.is_liveness())
                 || recording.raftstore_lines.iter().any(|it| it.1 != RaftstoreRule::NeverAnswered);
-        explains.then_some(Self { since_us, until_us, peers, rows, chosen, has_violation })
+        explains.then_some(Self {
+            since_us,
+            until_us,
+            peers,
+            rows,
+            chosen,
+            wrong_message: None,
+            has_violation,
+        })
     }
 }
 
@@ -253,7 +258,7 @@ fn commands(window: &Window<'_>) -> StallRow {
     // The labs' recorders write each command. Other recordings may leave them out.
     let recording = window.recording;
     let writes_commands = recording.course() != Course::None
-        || recording.origin.stage.is_some()
+        || recording.header.stage.is_some()
         || recording.events.iter().any(|event| matches!(event.action, Action::Propose { .. }));
     let diagnosis = match proposals.is_empty() {
         false => Diagnosis::CommandsArrived,

@@ -74,9 +74,7 @@ impl<'a> Window<'a> {
                 self.before_grace = self.at_end.clone();
             }
             let Some(peer) = event.action.peer() else {
-                self.at_end
-                    .iter_mut()
-                    .for_each(|peer| peer.follow_cluster(&event.action, recording));
+                self.at_end.iter_mut().for_each(|peer| peer.follow_cluster(&event.action));
                 continue;
             };
             let state = &mut self.at_end[position(recording.id_of(peer))];
@@ -153,7 +151,7 @@ impl<'a> Window<'a> {
 
     /// Returns false for a Raft that takes no commands yet.
     pub(super) fn has_commands(&self) -> bool {
-        let origin = &self.recording.origin;
+        let origin = &self.recording.header;
         !origin.elections_only && stage::is_reached(origin.stage, stage::REPLICATE)
     }
 
@@ -204,8 +202,8 @@ fn bounds(recording: &Recording) -> Option<(Range<usize>, Vec<u64>)> {
     }
     let (passed, text) = recording.test_result()?;
     // A plain log shows too little to explain a stall: what it lacks may just not be printed.
-    let shows_too_little = recording.header.steps || recording.origin.understood.is_some();
-    let has_other_reason = recording.first_panic.is_some() || recording.origin.fails_elsewhere;
+    let shows_too_little = recording.header.steps || recording.header.understood.is_some();
+    let has_other_reason = recording.first_panic.is_some() || recording.header.fails_elsewhere;
     if passed || !may_be_stall(text) || shows_too_little || has_other_reason {
         return None;
     }

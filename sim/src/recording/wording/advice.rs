@@ -6,7 +6,6 @@ use crate::invariants::Evidence;
 use crate::recording::clients::Fault;
 use crate::recording::course::Course;
 use crate::recording::raftstore::RaftstoreRule;
-use crate::recording::wrong_message::wrong_message_behind;
 use crate::recording::{
     Action, Content, Entry, Event, Finding, Recording, Sighting, Symptom, Vote,
 };
@@ -34,11 +33,11 @@ pub(super) fn in_names_of(course: Course, text: &str) -> String {
 
 /// The places in the user's code that usually cause a finding.
 pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> String {
-    if let Some(message) = recording.wrong_messages.alone_as(finding) {
+    if let Some(message) = finding.own_message() {
         return message.advice(recording, style);
     }
     let usual = usual_advice(recording, finding, style);
-    let Some(message) = wrong_message_behind(recording, finding) else { return usual };
+    let Some(message) = finding.wrong_message.as_ref() else { return usual };
     // The advice on a stall has the hint already.
     if recording.stall.is_some() && !message.is_certain(recording) {
         return usual;
@@ -49,7 +48,7 @@ pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> 
 /// [`advice_on`] in English, for a report that lists the wrong message among its facts.
 pub fn advice_after_facts(recording: &Recording, finding: &Finding) -> String {
     let style = TextStyle::English;
-    let Some(message) = recording.wrong_messages.before(finding) else {
+    let Some(message) = finding.message_before() else {
         return advice_on(recording, finding, style);
     };
     let time = recording.time(message.moment.at_us, style);
@@ -65,7 +64,7 @@ pub fn advice_after_facts(recording: &Recording, finding: &Finding) -> String {
 
 fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> String {
     use Symptom::*;
-    let for_cause = |fault: &Fault| match recording.origin.stage {
+    let for_cause = |fault: &Fault| match recording.header.stage {
         Some(stage) => stages::for_cause(stage, fault.cause, style),
         None => fault.cause.advice(style),
     };
@@ -255,7 +254,7 @@ fn on_members(recording: &Recording, style: TextStyle) -> &'static str {
 
 /// An addition to the advice on what a crash has lost. It is empty unless the user's raftstore ran.
 fn on_storage(recording: &Recording, style: TextStyle) -> &'static str {
-    if recording.origin.region.is_none() {
+    if recording.header.region.is_none() {
         return "";
     }
     say!(
@@ -324,6 +323,7 @@ impl Symptom {
     pub fn where_to_look(self, style: TextStyle) -> String {
         use Symptom::*;
         let place = match self {
+            WrongMessage(_) => return self.as_violation().where_to_look(style),
             TwoLeaders => say!(
                 style,
                 &"how a candidate counts votes. It needs a majority of all peers, must count each peer once, and must ignore replies to requests from earlier terms.",

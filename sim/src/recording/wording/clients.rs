@@ -336,7 +336,7 @@ pub fn blame_for(
                 &"问题多半在服务或它的客户端：Raft 之前违反的不变式没有改变任何已应用的内容。"
             )
         }
-        Some(_) if is_first && recording.stall.is_none() && recording.origin.tasks => say!(
+        Some(_) if is_first && recording.stall.is_none() && recording.header.tasks => say!(
             style,
             &"The bug is in your store or its read path: the Raft invariants hold up to this \
               point.",

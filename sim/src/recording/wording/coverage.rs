@@ -98,7 +98,7 @@ impl Coverage {
 
 /// A warning for a recording that was made of a plain log, whose patterns may have missed lines.
 pub fn caution_on(recording: &Recording, style: TextStyle) -> Option<String> {
-    let [understood, all] = recording.origin.understood?;
+    let [understood, all] = recording.header.understood?;
     Some(say!(
         style,
         "This may be caused by the patterns, which match {understood} of {all} lines. If they miss or misread a line, such as a restart, a correct Raft can appear to violate an invariant.",

@@ -201,7 +201,7 @@ fn line(action: &Action, peer: PeerName, style: TextStyle) -> String {
             }
         }
         Action::Heal => say!(style, "All peers are connected", "所有节点都已连通"),
-        Action::Note { text } => first_line(text),
+        Action::Note(note) => first_line(&note.text),
         Action::Case => say!(style, "The test creates a new cluster", "测试建立了新的集群"),
         Action::Expect { peers, .. } => {
             let peers = listed(peers);
@@ -216,7 +216,7 @@ fn line(action: &Action, peer: PeerName, style: TextStyle) -> String {
             "Peer {peer}'s snapshot should cover {index} entries, but covers {holds}",
             "节点 {peer} 的快照应包含 {index} 个条目，实际包含 {holds} 个"
         ),
-        Action::Blocked { peer, how } => how.sentence(*peer, style),
+        Action::Blocked { peer, how, .. } => how.sentence(*peer, style),
         Action::Client(action) => action.sentence(style),
         Action::End { passed: true, .. } => say!(style, "The test passes", "测试通过"),
         Action::End { text, .. } => {

@@ -31,7 +31,7 @@ pub fn quoted_facts(recording: &Recording, finding: &Finding) -> Vec<QuotedFact>
         quote,
     });
     let mut facts = Vec::from_iter(own);
-    if let Some(message) = recording.wrong_messages.before(finding) {
+    if let Some(message) = finding.message_before() {
         let headline = message.headline(recording, TextStyle::English);
         let mut text = headline.trim_end_matches('.').to_owned();
         text.get_mut(..1).into_iter().for_each(str::make_ascii_lowercase);

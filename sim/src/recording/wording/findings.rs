@@ -9,7 +9,7 @@ use crate::scenario::wording::{TextStyle, say};
 impl Recording {
     /// The finding in one short sentence.
     pub fn headline(&self, finding: &Finding, style: TextStyle) -> String {
-        if let Some(message) = self.wrong_messages.alone_as(finding) {
+        if let Some(message) = finding.own_message() {
             return message.headline(self, style);
         }
         if let Some(headline) = super::clients::headline(self, finding, style) {
@@ -70,6 +70,9 @@ fn headline(
 ) -> String {
     use Symptom::*;
     match symptom {
+        WrongMessage(_) => {
+            say!(style, "Peer {peer} mishandles a message.", "节点 {peer} 错误地处理了一条消息。")
+        }
         TwoLeaders => say!(
             style,
             "Peers {other} and {peer} are both leaders in term {term}.",

@@ -13,7 +13,7 @@ pub(super) fn for_symptom(
     style: TextStyle,
 ) -> Option<&'static str> {
     use Symptom::*;
-    let stage = recording.origin.stage?;
+    let stage = recording.header.stage?;
     Some(match symptom {
         CommittedEntryCut if stage < stage::SNAPSHOTS => say!(
             style,
@@ -74,7 +74,7 @@ pub(super) fn for_message(
     rule: MessageRule,
     style: TextStyle,
 ) -> Option<&'static str> {
-    (recording.origin.stage.is_some() && rule == MessageRule::SenderDoesNotLead).then(|| {
+    (recording.header.stage.is_some() && rule == MessageRule::SenderDoesNotLead).then(|| {
         say!(
             style,
             &"the code that sends it, and how a leader handles a newer term. Only the elected leader of the current term may send it.",
@@ -140,7 +140,7 @@ pub(super) fn for_diagnosis(
     diagnosis: Diagnosis,
     style: TextStyle,
 ) -> Option<&'static str> {
-    recording.origin.stage?;
+    recording.header.stage?;
     Some(match diagnosis {
         Diagnosis::VotesUnanswered => say!(
             style,

@@ -221,7 +221,8 @@ impl StallRow {
             advice = with_members(advice, recording, style);
         }
         let is_chosen = recording.stall.as_ref().is_some_and(|it| it.rows[it.chosen] == *self);
-        if let Some(message) = recording.wrong_messages.behind_stall.as_ref().filter(|_| is_chosen)
+        if let Some(message) =
+            recording.stall.as_ref().and_then(|it| it.wrong_message.as_ref()).filter(|_| is_chosen)
         {
             advice = message.advice_on_effect(recording, &advice, style);
         }
@@ -268,7 +269,7 @@ fn for_tinykv(diagnosis: Diagnosis, style: TextStyle) -> Option<&'static str> {
 /// What a quoted line of a stall did.
 pub fn quoted_action(action: &Action, style: TextStyle) -> String {
     match action {
-        Action::Blocked { peer, how } => how.sentence(*peer, style),
+        Action::Blocked { peer, how, .. } => how.sentence(*peer, style),
         Action::Send { peer, message, .. } => message.sentence(*peer, style),
         Action::Apply { peer, index, .. } => {
             say!(style, "Peer {peer} applied entry {index}", "节点 {peer} 应用了条目 {index}")

@@ -106,7 +106,7 @@ impl Guide {
 fn hits(coverage: &Coverage) -> impl Iterator<Item = u64> {
     let rules = RuleOutcome::ALL.iter().filter(|outcome| outcome.out_of_reach().is_none());
     let rules = rules.map(|&outcome| coverage.branch(outcome));
-    rules.chain(Effect::EVERY.iter().map(|&effect| coverage.effect(effect)))
+    rules.chain(Effect::ALL.iter().map(|&effect| coverage.effect(effect)))
 }
 
 impl Round {

@@ -297,5 +297,5 @@ fn text(what: Quantity, text: &str, min: u64, max: u64) -> Result<(), ScenarioEr
     // Characters that change the direction of writing can disguise a text.
     let turns = |c: char| matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let odd = |c: char| (c.is_control() && c != '\n') || turns(c);
-    if text.chars().any(odd) { Err(ScenarioError::NoPlainText(what.name())) } else { Ok(()) }
+    if text.chars().any(odd) { Err(ScenarioError::NoPlainText(what)) } else { Ok(()) }
 }

@@ -2,29 +2,27 @@
 
 use std::cell::Cell;
 
-use bytes::Bytes;
-use raft_sim::recording::import;
+use raft_sim::log_import;
 use raft_sim::sharing::trace::{Header, Trace, TraceError, Verifier};
-use raft_sim::text::{self, TextError};
 use raft_sim::{LinkError, PROGRAM_VERSION, SharedRun};
 use serde::Deserialize;
-use web_sys::Element;
+use web_sys::{Blob, Element};
 
 use crate::i18n::{InWords, Lang};
 use crate::platform::animation_frame;
-use crate::platform::files::ReadError;
+use crate::platform::files::{self, ReadError};
 use crate::storage::{ExportFile, FileError};
 
 /// The time per frame that may be spent on a trace, in milliseconds.
 const TRACE_MS: f64 = 8.0;
 /// The maximum size of a trace that the page saves or opens. It is enough for some minutes of a
 /// busy cluster. The command line has no such limit.
-pub(super) const TRACE_BYTES_MAX: usize = 32 << 20;
+const TRACE_BYTES_MAX: usize = 32 << 20;
 
 /// Returns a function that a long task calls after each step. The function waits for the next frame
 /// after `TRACE_MS` of work. It returns false if `element` was removed, which means that the user
 /// has closed the dialog.
-pub(super) fn breather(element: Element) -> impl AsyncFn() -> bool {
+pub(super) fn frame_yielder(element: Element) -> impl AsyncFn() -> bool {
     let since_ms = Cell::new(animation_frame::now_ms());
     async move || {
         if animation_frame::now_ms() - since_ms.get() > TRACE_MS {
@@ -35,11 +33,11 @@ pub(super) fn breather(element: Element) -> impl AsyncFn() -> bool {
     }
 }
 
-/// Writes the trace of the run up to the shared moment. Returns `Ok(None)` if `breathe` returns
+/// Writes the trace of the run up to the shared moment. Returns `Ok(None)` if `should_continue` returns
 /// false, which cancels the work.
 pub(super) async fn trace(
     shared: &SharedRun,
-    breathe: impl AsyncFn() -> bool,
+    should_continue: impl AsyncFn() -> bool,
 ) -> Result<Option<String>, LinkError> {
     let mut header = Header::new(&shared.scenario);
     header.until_us = shared.moment.map_or(header.until_us, |moment| moment.at_us);
@@ -51,7 +49,7 @@ pub(super) async fn trace(
             let (what, bytes) = (LinkError::FILE, text.len());
             return Err(LinkError::TooLong { what, bytes, max: TRACE_BYTES_MAX });
         }
-        if !breathe().await {
+        if !should_continue().await {
             return Ok(None);
         }
     }
@@ -69,8 +67,6 @@ pub(super) enum Unopened {
     Recording,
     /// The file has an unknown format.
     Nothing,
-    /// The page cannot decode the file as UTF-8 or UTF-16 text.
-    Text(TextError),
     /// The file is an invalid run or a damaged link.
     Link(LinkError),
     /// The file is a trace that failed verification.
@@ -83,7 +79,6 @@ impl InWords for Unopened {
             Self::Unread(error) => error.in_words(lang),
             Self::Cluster => lang.file_of_cluster().into(),
             Self::Nothing | Self::Recording => lang.file_of_nothing().into(),
-            Self::Text(error) => error.in_words(lang),
             Self::Link(error) => error.in_words(lang),
             Self::Trace(error) => error.in_words(lang),
         }
@@ -93,30 +88,32 @@ impl InWords for Unopened {
 /// An opened run, and an optional message for the user.
 pub(super) type Opened = (SharedRun, Option<String>);
 
+/// The text of a chosen file.
+pub(super) async fn text_of(file: &Blob) -> Result<String, Unopened> {
+    let bytes = files::read(file, TRACE_BYTES_MAX).await.map_err(Unopened::Unread)?;
+    if !matches!(ExportFile::decode(&bytes.into()), Err(FileError::NotOurs)) {
+        return Err(Unopened::Cluster);
+    }
+    let text = files::read_text(file, TRACE_BYTES_MAX).await;
+    text.and_then(|text| text.exact().map_err(ReadError::Text)).map_err(Unopened::Unread)
+}
+
 /// Reads the run in a file. A trace is never trusted: it is executed again and compared line by
-/// line. That may take long, so `breathe` is awaited after each line. If `breathe` returns false,
+/// line. That may take long, so `should_continue` is awaited after each line. If `should_continue` returns false,
 /// the reading stops and the result is `Ok(None)`.
 pub(super) async fn opened(
-    bytes: &[u8],
+    text: &str,
     lang: Lang,
-    breathe: impl AsyncFn() -> bool,
+    should_continue: impl AsyncFn() -> bool,
 ) -> Result<Option<Opened>, Unopened> {
-    let is_cluster = || {
-        let file = ExportFile::decode(&Bytes::copy_from_slice(bytes));
-        !matches!(file, Err(FileError::NotOurs))
-    };
-    let text = text::decode(bytes);
-    let text =
-        text.map_err(|error| if is_cluster() { Unopened::Cluster } else { Unopened::Text(error) })?;
-    if import::is_recording(&text) {
+    if log_import::is_recording(text) {
         return Err(Unopened::Recording);
     }
     let mut lines = text.lines();
     let first = lines.next().unwrap_or_default();
     if !first.starts_with("{\"trace\"") {
-        return match SharedRun::from_file(bytes) {
+        return match SharedRun::from_file(text) {
             Ok(shared) => Ok(Some((shared, None))),
-            Err(LinkError::Version(_)) if is_cluster() => Err(Unopened::Cluster),
             // The text does not begin like a link, so report an unknown format and not a broken
             // link.
             Err(LinkError::Version(_)) => Err(Unopened::Nothing),
@@ -131,7 +128,7 @@ pub(super) async fn opened(
             return Ok(Some((SharedRun::of(verifier.world()), Some(note))));
         }
         count += 1;
-        if !breathe().await {
+        if !should_continue().await {
             return Ok(None);
         }
     }
@@ -173,13 +170,13 @@ mod tests {
         }
     }
 
-    fn read(bytes: &[u8]) -> Result<Opened, Unopened> {
-        at_once(opened(bytes, Lang::En, async || true)).map(Option::unwrap)
+    fn read(text: &str) -> Result<Opened, Unopened> {
+        at_once(opened(text, Lang::En, async || true)).map(Option::unwrap)
     }
 
     /// Returns the reason why the file is refused, in English and in Chinese.
-    fn refusal(bytes: &[u8]) -> [String; 2] {
-        let why = read(bytes).unwrap_err();
+    fn refusal(text: &str) -> [String; 2] {
+        let why = read(text).unwrap_err();
         [Lang::En, Lang::Zh].map(|lang| lang.reason(&why))
     }
 
@@ -196,39 +193,14 @@ mod tests {
     #[test]
     fn a_trace_comes_back_compared_and_at_its_end() {
         let text = written(&shared());
-        let (opened, note) = read(text.as_bytes()).unwrap();
+        let (opened, note) = read(&text).unwrap();
         assert_eq!(opened, shared());
         assert!(note.unwrap().contains("are the same"));
     }
 
-    /// Encodes `text` as `PowerShell` does: in UTF-16, with Windows line endings.
-    fn from_windows(text: &str) -> Vec<u8> {
-        let text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
-        text.encode_utf16().flat_map(u16::to_le_bytes).collect()
-    }
-
-    #[test]
-    fn what_a_person_saved_on_windows_is_opened() {
-        let (opened, note) = read(&from_windows(&written(&shared()))).unwrap();
-        assert_eq!(opened, shared());
-        assert!(note.is_some());
-        let run = shared().to_json();
-        assert_eq!(read(&from_windows(&run)).unwrap(), (shared(), None));
-        let link = format!("http://127.0.0.1:8080/#{}\n", shared().to_link().unwrap());
-        assert_eq!(read(&from_windows(&link)).unwrap(), (shared(), None));
-    }
-
     #[test]
     fn what_is_no_run_says_what_it_is() {
-        let cluster = ExportFile::default().encode().unwrap();
-        let [refused, cluster] = refusal(&cluster);
-        assert!(refused.contains("an exported cluster"), "{refused}");
-        let [refused, picture] = refusal(b"\x89PNG\r\n\x1a\n");
-        assert!(["UTF-8", "line 1", "0x89"].iter().all(|it| refused.contains(it)), "{refused}");
-        for said in [cluster, picture] {
-            assert!(said.starts_with('它') && !said.contains(" is "), "{said}");
-        }
-        let [field, said] = refusal(br#"{"version":1,"seed":"x","peers":3}"#);
+        let [field, said] = refusal(r#"{"version":1,"seed":"x","peers":3}"#);
         assert!(
             ["line 1: seed:", "integer", "\"x\""].iter().all(|it| field.contains(it)),
             "{field}"
@@ -241,17 +213,17 @@ mod tests {
         let text = written(&shared());
         let changed = text.replacen("\"term\":6", "\"term\":7", 1);
         assert_ne!(text, changed);
-        let [error, _] = refusal(changed.as_bytes());
+        let [error, _] = refusal(&changed);
         assert!(error.contains("line"), "{error}");
     }
 
     #[test]
     fn a_trace_of_another_version_opens_where_its_run_differs() {
         let text = written(&shared()).replacen(PROGRAM_VERSION, "0.1.0", 1);
-        assert!(read(text.as_bytes()).unwrap().1.unwrap().contains("are the same"));
+        assert!(read(&text).unwrap().1.unwrap().contains("are the same"));
         let other = text.replacen("⇨ candidate", "⇨ leader", 1);
         assert_ne!(text, other);
-        let (opened, note) = read(other.as_bytes()).unwrap();
+        let (opened, note) = read(&other).unwrap();
         let note = note.unwrap();
         assert!(note.contains("version 0.1.0") && note.contains("⇨ leader – and is: "), "{note}");
         assert!(opened.moment.unwrap().at_us < 1_000_000);
@@ -271,10 +243,10 @@ mod tests {
     #[test]
     fn a_run_and_a_link_are_opened_from_a_file() {
         let run = shared().to_json();
-        assert_eq!(read(run.as_bytes()).unwrap(), (shared(), None));
+        assert_eq!(read(&run).unwrap(), (shared(), None));
         let link = shared().to_link().unwrap();
-        assert_eq!(read(link.as_bytes()).unwrap(), (shared(), None));
-        let [nothing, _] = refusal(b"a letter to my aunt");
+        assert_eq!(read(&link).unwrap(), (shared(), None));
+        let [nothing, _] = refusal("a letter to my aunt");
         assert!(nothing.contains(Lang::En.file_of_nothing()), "{nothing}");
     }
 }

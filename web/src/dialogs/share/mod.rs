@@ -13,7 +13,7 @@ use raft_sim::{Moment, SharedRun};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use self::files::{TRACE_BYTES_MAX, Unopened, breather, opened, trace};
+use self::files::{Unopened, frame_yielder, opened, text_of, trace};
 pub(super) use self::logs::ShareLogs;
 use self::logs::picture;
 use self::puzzle::ShareAttempt;
@@ -22,7 +22,7 @@ use super::DialogProps;
 use crate::i18n::{Lang, format_ms};
 use crate::model::simulation::Simulation;
 use crate::panels::lesson_view::plain_logs;
-use crate::platform::files::{read, save};
+use crate::platform::files::save;
 use crate::platform::url;
 use crate::session::{PLAY, RecordingAction, Session, SessionAction};
 use crate::ui::{PanelProps, UiAction, ViewSettings};
@@ -226,7 +226,7 @@ fn save_trace(
         let (shared, said) = (Rc::clone(&shared), said.clone());
         said.set(lang.writing_trace().into());
         wasm_bindgen_futures::spawn_local(async move {
-            match trace(&shared, breather(button)).await {
+            match trace(&shared, frame_yielder(button)).await {
                 Ok(Some(text)) => {
                     save_as(&shared, "jsonl", &text);
                     said.set(lang.share_bytes(text.len()).into());
@@ -249,9 +249,9 @@ fn open(panel: &PanelProps, said: &UseStateHandle<Html>) -> Callback<Event> {
         let (on, said) = (on.clone(), said.clone());
         said.set(lang.looking().into());
         wasm_bindgen_futures::spawn_local(async move {
-            let outcome = match read(&file, TRACE_BYTES_MAX).await {
-                Ok(bytes) => opened(&bytes, lang, breather(input.into())).await,
-                Err(error) => Err(Unopened::Unread(error)),
+            let outcome = match text_of(&file).await {
+                Ok(text) => opened(&text, lang, frame_yielder(input.into())).await,
+                Err(why) => Err(why),
             };
             match outcome {
                 Ok(Some((shared, text))) => {

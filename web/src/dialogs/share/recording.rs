@@ -36,8 +36,8 @@ fn save(session: &Session) -> Option<()> {
         // The saved file has only valid lines. Add each problem of the original file as a note, so
         // that the receiver still learns about it.
         for problem in recording.problems() {
-            let action = Action::Note { text: problem.to_string() };
-            text += &format!("{}\n", Event { at_us: recording.end_us(), action });
+            let action = Action::note(problem.to_string());
+            text += &format!("{}\n", Event::new(recording.end_us(), action));
         }
         Some(format!("{header}\n{}", text.split_once('\n')?.1))
     })?;

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use raft_sim::lesson::{Check, On, PeerRole, RequestState, Sending};
+use raft_sim::sharing::lesson::{Check, On, PeerRole, RequestState, Sending};
 use raft_sim::{Invariant, Role};
 
 use crate::i18n::Lang;

@@ -9,7 +9,7 @@ mod fields;
 use std::mem::discriminant;
 
 use raft_sim::Role;
-use raft_sim::lesson::{Check, Highlight, On, PeerRole, RequestState, Sending};
+use raft_sim::sharing::lesson::{Check, Highlight, On, PeerRole, RequestState, Sending};
 
 pub(crate) use self::fields::{FieldKind, fields, invariants};
 use crate::model::selection::Selection;

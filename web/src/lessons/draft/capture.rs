@@ -1,6 +1,6 @@
 //! Captures the commands that the user gives in the picture, and stores them in a step.
 
-use raft_sim::lesson::SolutionCommand;
+use raft_sim::sharing::lesson::SolutionCommand;
 use raft_sim::{Moment, SharedRun, TimedCommand};
 
 use super::LessonDraft;

@@ -16,7 +16,7 @@ mod texts;
 
 use std::collections::BTreeMap;
 
-use raft_sim::lesson::{Highlight, Lesson as LessonContent, Step};
+use raft_sim::sharing::lesson::{Highlight, Lesson as LessonContent, Step};
 use raft_sim::{Moment, Scenario, SharedRun};
 
 pub(crate) use self::capture::{Capture, CaptureTarget};

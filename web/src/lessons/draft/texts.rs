@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_sim::lesson::{Question, QuestionTexts};
+use raft_sim::sharing::lesson::{Question, QuestionTexts};
 use raft_sim::sorting;
 
 use super::LessonDraft;

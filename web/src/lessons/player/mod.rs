@@ -3,7 +3,7 @@
 //!
 //! A beat with `play_us` is timed: time runs only as long as the beat needs. The next beat
 //! continues from the end of the timed beat, and ignores what the reader has tried since.
-//! The comment on `raft_sim::lesson::Step` has the details.
+//! The comment on `raft_sim::sharing::lesson::Step` has the details.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -25,7 +25,7 @@ mod texts;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use raft_sim::lesson::{Check, Lesson as LessonContent, Speed, Step};
+use raft_sim::sharing::lesson::{Check, Lesson as LessonContent, Speed, Step};
 use raft_sim::timeline::TimelineError;
 use raft_sim::{Moment, Scenario, SharedRun};
 

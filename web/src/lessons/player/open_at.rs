@@ -1,6 +1,6 @@
 //! Opens a lesson at one of its beats: for a link, for the lesson's author, or after a reload.
 
-use raft_sim::lesson::Check;
+use raft_sim::sharing::lesson::Check;
 use raft_sim::timeline::TimelineError;
 use raft_sim::{Moment, ScenarioError, SharedRun};
 
@@ -25,7 +25,7 @@ impl LessonPlayer {
     ) -> Result<(Self, Simulation), TimelineError> {
         let mut simulation = Simulation::new(&shared.scenario, false)?;
         let mut player =
-            Self::of(shared).ok_or(ScenarioError::NoPlainText(raft_sim::Quantity::Title.name()))?;
+            Self::of(shared).ok_or(ScenarioError::NoPlainText(raft_sim::Quantity::Title))?;
         let moment = player.start(&mut simulation, shared.moment)?;
         player.go_to(moment, &mut simulation)?;
         player.advance_to(player.first_beat_of(step), &mut simulation)?;

@@ -1,6 +1,6 @@
 //! The task of a step: detects that the reader has solved it, and plays its solution.
 
-use raft_sim::lesson::{SolutionCommand, Step};
+use raft_sim::sharing::lesson::{SolutionCommand, Step};
 use raft_sim::timeline::TimelineError;
 
 use super::LessonPlayer;

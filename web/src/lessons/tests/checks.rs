@@ -1,4 +1,4 @@
-use raft_sim::lesson::{Check, Lesson as LessonContent, Step};
+use raft_sim::sharing::lesson::{Check, Lesson as LessonContent, Step};
 use raft_sim::{Scenario, SharedRun};
 
 use crate::i18n::Lang;

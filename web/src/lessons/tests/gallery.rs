@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use raft_sim::lesson::Check;
+use raft_sim::sharing::lesson::Check;
 use raft_sim::{Command, Op, from_json};
 use serde::Deserialize;
 

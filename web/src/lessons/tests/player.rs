@@ -1,4 +1,4 @@
-use raft_sim::lesson::Check;
+use raft_sim::sharing::lesson::Check;
 use raft_sim::{Command, SharedRun};
 
 use super::reader::Reader;

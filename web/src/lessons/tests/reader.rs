@@ -1,6 +1,6 @@
 //! A simulated reader who plays a lesson as on the page, but without a browser.
 
-use raft_sim::lesson::Check;
+use raft_sim::sharing::lesson::Check;
 use raft_sim::{Command, Moment, SharedRun};
 
 use crate::lessons::{LESSON_STEP, LessonAction, LessonPlayer};

@@ -59,8 +59,13 @@ impl FollowedWrite {
     pub(super) fn new(world: &World, request: &Request) -> Self {
         let (ask, fate) = (Ask::of(request), Fate::Sent);
         let claim = OwnWrite { ask, fate, reached: Vec::new(), peers: 0, reply: None };
-        let (ruled_out, members) = Default::default();
-        Self { claim, moment: Moment::of(world), committed: None, ruled_out, members }
+        Self {
+            claim,
+            moment: Moment::of(world),
+            committed: None,
+            ruled_out: Vec::new(),
+            members: Vec::new(),
+        }
     }
 
     pub(super) fn has_ended(&self) -> bool {

@@ -93,7 +93,7 @@ pub fn last_request_of(world: &World, client: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::workload::WorkloadSettings;
+    use raft_sim::timeline::workload::WorkloadSettings;
     use raft_sim::{Outcome, Reply, Scenario};
 
     use super::*;

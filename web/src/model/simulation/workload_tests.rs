@@ -1,8 +1,8 @@
 //! Tests of workloads that run frame by frame, as on the page.
 
 use raft_sim::judge::RecentHistory;
-use raft_sim::lesson::{Check, On};
-use raft_sim::workload::{WorkloadKind, WorkloadSettings};
+use raft_sim::sharing::lesson::{Check, On};
+use raft_sim::timeline::workload::{WorkloadKind, WorkloadSettings};
 use raft_sim::{Command, Outcome, Reply, Scenario, World};
 
 use super::Simulation;

@@ -3,7 +3,7 @@
 
 use raft_core::StateRole;
 use raft_sim::World;
-use raft_sim::lesson::Highlight;
+use raft_sim::sharing::lesson::Highlight;
 use yew::prelude::*;
 
 use super::last_read::last_read;

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use raft_sim::internal::{draft_pattern, without_colours};
-use raft_sim::recording::import::{LineMeaning, Patterns};
+use raft_sim::log_import::{LineMeaning, Patterns};
 use yew::prelude::*;
 
 use super::{YourRaftContext, button, manual_link, text_area};

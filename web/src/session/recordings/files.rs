@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use raft_sim::internal::verdict::Failure;
 use raft_sim::internal::{Run, runs_in, translate_logs};
+use raft_sim::log_import::{self, Patterns};
 use raft_sim::recording::Recording;
-use raft_sim::recording::import::{self, Patterns};
-use raft_sim::{Moment, SharedRun, text};
+use raft_sim::{Moment, SharedRun};
 use web_sys::{Blob, File};
 
 use super::notice::{RecordingNotice, Refusal};
@@ -50,12 +50,12 @@ impl Session {
     async fn open_texts(&self, texts: Vec<TextFile>) {
         let (mut recordings, mut logs) = (Vec::new(), Vec::new());
         for (name, text) in texts {
-            if import::is_recording(&text) {
+            if log_import::is_recording(&text) {
                 recordings.push((name, text));
             } else if Patterns::is_file(&text) {
                 self.load_patterns(text);
                 self.show_tool("patterns");
-            } else if let Ok(shared) = SharedRun::from_file(text.as_bytes()) {
+            } else if let Ok(shared) = SharedRun::from_file(&text) {
                 // The Share dialog saved this file, so open it as a run. Ignore the result,
                 // because `from_file` has already checked the scenario.
                 let _ = self.act(SessionAction::Open(Box::new(shared)));
@@ -140,11 +140,11 @@ impl Session {
             self.tell(RecordingNotice::Reading);
             wait::sleep(DRAW_MS).await;
         }
-        let bytes = files::read(blob, BYTES_MAX).await;
+        let text = files::read_text(blob, BYTES_MAX).await;
         // The notice stays on the screen while the caller parses the text, because parsing blocks
         // drawing.
         self.remove_recording_notices(|notice| *notice == RecordingNotice::Reading);
-        let text = text::decode_damaged(&bytes.map_err(Refusal::Unread)?).map_err(Refusal::Text)?;
+        let text = text.map_err(Refusal::Unread)?.lossy();
         if text.trim().is_empty() { Err(Refusal::Empty) } else { Ok(text) }
     }
 
@@ -157,7 +157,7 @@ impl Session {
 }
 
 fn parse(name: &str, text: &str, added_ms: u64) -> Result<(StoredRecording, Recording), Refusal> {
-    let recording = import::read(text).map_err(Refusal::Recording)?;
+    let recording = log_import::read(text).map_err(Refusal::Recording)?;
     let test = &recording.header().test;
     let stored = StoredRecording {
         id: StoredRecording::id_of(text),

@@ -1,7 +1,6 @@
 //! Notices about recordings and their files.
 
 use raft_sim::recording::{Problem, RecordingError};
-use raft_sim::text::TextError;
 
 use crate::i18n::Lang;
 use crate::platform::files::ReadError;
@@ -32,7 +31,6 @@ pub(crate) enum RecordingNotice {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Refusal {
     Unread(ReadError),
-    Text(TextError),
     Empty,
     Recording(RecordingError),
 }
@@ -71,7 +69,6 @@ impl Refusal {
     fn text(&self, lang: Lang) -> String {
         match self {
             Self::Unread(error) => lang.reason(error),
-            Self::Text(error) => lang.reason(error),
             Self::Empty => lang.file_is_empty().into(),
             Self::Recording(error) => lang.reason(error),
         }

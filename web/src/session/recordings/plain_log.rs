@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use raft_sim::internal::{is_proposal_comment, propose_patterns};
-use raft_sim::recording::import::{LineMeaning, Patterns};
+use raft_sim::log_import::{LineMeaning, Patterns};
 
 use super::Session;
 use super::files::{TextFile, borrowed};

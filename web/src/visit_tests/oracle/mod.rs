@@ -130,20 +130,19 @@ impl Oracle {
     }
 
     fn new(world: World) -> Self {
-        let (before, now, ledger, happenings, proven, tried, counts, faults) = Default::default();
         let kind = EventKind::Tick;
         Self {
             world,
-            before,
-            now,
-            ledger,
+            before: BTreeMap::new(),
+            now: BTreeMap::new(),
+            ledger: Ledger::default(),
             kind,
             subject: 0,
-            happenings,
-            proven,
-            tried,
-            counts,
-            faults,
+            happenings: Vec::new(),
+            proven: Vec::new(),
+            tried: Vec::new(),
+            counts: BTreeMap::new(),
+            faults: Vec::new(),
         }
     }
 

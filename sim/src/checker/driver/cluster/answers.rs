@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Cluster, Input, Task};
 use crate::checker::driver::error::{ChildError, shortened};
 use crate::checker::driver::protocol::{Exchange, Hello, OWN_LINE, Question, Response};
-use crate::recording::{Action, ClientAction, Line};
+use crate::recording::{Action, ClientAction, Event};
 
 /// The limit for the total size of a run's answers. A usual run needs less than 1 % of it.
 const ANSWER_BYTES_MAX: usize = 48 << 20;
@@ -49,7 +49,7 @@ impl Cluster<'_> {
             Question::Fail { id } => Some(Action::Client(ClientAction::CallFailed { id }.into())),
             _ => None,
         };
-        let own_line = own_line.map(|action| Line::new(at_us, action));
+        let own_line = own_line.map(|action| Event::new(at_us, action));
         // If the child dies, the recording should show its last input.
         let Response { mut events, saving, unsaved, stopped_us, error } = self
             .exchange(at_us, question)
@@ -93,7 +93,7 @@ impl Cluster<'_> {
         self.history.exchanges.push(Exchange { question, answer });
         let read = read.map_err(|reason| self.wrong(reason))?;
         // Only a service makes its own commands.
-        let is_proposal = |event: &Line| matches!(event.action, Action::Propose { .. });
+        let is_proposal = |event: &Event| matches!(event.action, Action::Propose { .. });
         if !self.has_store() && read.events.iter().any(is_proposal) {
             return Err(self.wrong(OWN_LINE));
         }
@@ -104,7 +104,7 @@ impl Cluster<'_> {
     }
 
     /// Records an event and applies its effect to the cluster.
-    fn take(&mut self, event: Line) -> Result<(), ChildError> {
+    fn take(&mut self, event: Event) -> Result<(), ChildError> {
         let Some(number) = event.action.peer() else {
             if let Action::Client(action) = &event.action {
                 self.take_client_action(action, event.at_us)?;

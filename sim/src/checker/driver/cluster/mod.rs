@@ -31,7 +31,7 @@ use super::awaited::Awaited;
 use super::error::ChildError;
 use super::protocol::{Child, Exchange, Hello, Question};
 use crate::network::Network;
-use crate::recording::{Action, Line, stage};
+use crate::recording::{Action, Event, stage};
 use crate::scenario::message_filter::{ActiveFilters, FilterAction};
 use crate::scenario::rng::WorldRng;
 use crate::scenario::{Scenario, Settings, Span};
@@ -121,7 +121,7 @@ pub(super) struct Peer {
 #[derive(Debug, Default)]
 pub(super) struct History {
     pub(super) hello: Hello,
-    pub(super) events: Vec<Line>,
+    pub(super) events: Vec<Event>,
     pub(super) exchanges: Vec<Exchange>,
     pub(super) unanswered: Option<ChildError>,
     /// The first receiver that a message named and that is not a peer of the cluster.
@@ -241,7 +241,7 @@ impl<'a> Cluster<'a> {
     }
 
     pub(super) fn record(&mut self, action: Action) {
-        self.history.events.push(Line::new(self.now_us, action));
+        self.history.events.push(Event::new(self.now_us, action));
     }
 
     fn schedule(&mut self, at_us: u64, task: Task) {

@@ -18,7 +18,7 @@ pub(in crate::checker::driver) use note;
 impl Cluster<'_> {
     /// Records a note that no stage has. In `text`, `n1` means the peer with id 1.
     pub(in crate::checker::driver) fn note(&mut self, text: &str) {
-        self.record(Action::Note { text: self.with_numbers(text) });
+        self.record(Action::note(self.with_numbers(text)));
     }
 
     /// A learner's peers have their ids as numbers, so `chinese` stays as it is.

@@ -1,6 +1,6 @@
 //! The end of a check: its JSON, and the data of its last screen.
 
-use raft_sim::foreign::Directed;
+use raft_sim::checker::driver::Directed;
 use raft_sim::internal::verdict::{Cause, Gap, TestResult};
 use serde_json::{Value, json};
 

@@ -130,7 +130,7 @@ impl Duties {
         }
         for ((id, account), peer) in (1..).zip(&mut self.0).zip(change.peers) {
             for duty in account.open.extract_if(.., |duty| peer.is_down || duty.due_us < now_us) {
-                if recording.origin.steady && !peer.is_down {
+                if recording.header.steady && !peer.is_down {
                     found.all.extend(duty.breach(recording, id, account.state));
                 }
             }

@@ -74,7 +74,7 @@ impl Handlers {
         let before = PeerFacts::new(peer, request, commits);
         let arrival = Arrival { send: request.line, event: place.event, before };
         let now_us = recording.events_of(place.event)[0].at_us;
-        if recording.origin.tasks {
+        if recording.header.tasks {
             receiver.unanswered_us.retain(|at_us| now_us <= at_us + REACTION_US);
         }
         receiver.arrival = receiver.unanswered_us.is_empty().then_some(arrival);
@@ -100,7 +100,7 @@ impl Handlers {
                 .saturating_sub(recording.events[reply].at_us);
             if waited_us < TIMEOUT_US_MIN
                 && recording.has(Content::Clock)
-                && !recording.origin.tasks
+                && !recording.header.tasks
             {
                 found.add(
                     change,
@@ -123,7 +123,7 @@ impl Handlers {
             reply.message.kind != MessageType::VoteResponse && reply.message.reject != Some(true)
         });
         // Where replies do not name their requests, some requests get none.
-        match reply.request.is_some() || recording.origin.tasks {
+        match reply.request.is_some() || recording.header.tasks {
             true => drop(receiver.unanswered_us.pop()),
             false => receiver.unanswered_us.clear(),
         }
@@ -174,7 +174,7 @@ struct Call<'a> {
 
 impl Call<'_> {
     fn is_binding(&self) -> bool {
-        self.change.recording.origin.tasks
+        self.change.recording.header.tasks
     }
 
     fn is_accepted(&self) -> bool {

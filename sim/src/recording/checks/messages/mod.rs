@@ -131,15 +131,15 @@ impl Breaches {
     /// The breaches that rest on no guess, and on nothing that a learner has yet to be taught.
     pub(super) fn trusted(mut self, recording: &Recording) -> Vec<WrongMessage> {
         use MessageRule::*;
-        if recording.origin.tasks {
-            self.all.retain(|it| stage::is_reached(recording.origin.stage, it.stage(recording)));
+        if recording.header.tasks {
+            self.all.retain(|it| stage::is_reached(recording.header.stage, it.stage(recording)));
             self.all.sort_by_key(|it| it.moment);
             return self.all;
         }
         let is_exact = self.fitting_terms > 0
             && !recording.header.incomplete
-            && recording.origin.understood.is_none()
-            && stage::is_reached(recording.origin.stage, stage::REPAIR);
+            && recording.header.understood.is_none()
+            && stage::is_reached(recording.header.stage, stage::REPAIR);
         self.all.retain(|it| match it.rule {
             WrongPrevLogTerm | WrongLeaderCommit | WrongSnapshotTerm | MismatchAccepted
             | EntriesNotStored | CommitBeyondRequest => is_exact && self.fitting_indexes > 0,
@@ -169,13 +169,13 @@ impl Messages {
         commits: &Commits,
     ) {
         let Some(sent) = Sent::arriving(recording, place.event) else { return };
-        if recording.origin.tasks {
+        if recording.header.tasks {
             self.duties.receive(recording, place, sent, (peer, commits));
         }
         match sent.message.kind {
             _ if sent.is_request() => self.handlers.begin(recording, place, sent, (peer, commits)),
             _ if sent.is_reply() => self.replies.receive(recording, place, sent, peer),
-            MessageType::Other(_) if recording.origin.tasks => self.handlers.disturb(place),
+            MessageType::Other(_) if recording.header.tasks => self.handlers.disturb(place),
             _ => {}
         }
     }
@@ -185,10 +185,10 @@ impl Messages {
         self.requests.follow(change, commits, found);
         self.handlers.follow(change, found);
         self.replies.follow(change, found);
-        if recording.origin.tasks {
+        if recording.header.tasks {
             self.duties.follow(change, found);
         }
-        if recording.origin.tasks && recording.origin.steady {
+        if recording.header.tasks && recording.header.steady {
             self.timers.follow(change, found);
         }
         for sent in recording.lines_of(change.place.event).filter_map(|it| Sent::at(recording, it))

@@ -44,7 +44,7 @@ impl Replies {
         }
         // A caller may drop the replies to its earlier terms unread.
         if reply.term() > peer.state.term
-            && !recording.origin.tasks
+            && !recording.header.tasks
             && (asked.is_none() || asked == peer.state.term)
         {
             caller.newer.get_or_insert([reply.line, recording.lines_of(place.event).start]);

@@ -5,19 +5,18 @@ use super::{EventAtPeer, Sent};
 use crate::invariants::Evidence;
 use crate::recording::checks::{finding, sighting};
 use crate::recording::course::Course;
-use crate::recording::wrong_message::{WrongMessage, WrongMessages};
-use crate::recording::{Content, Finding, Recording};
+use crate::recording::wrong_message::WrongMessage;
+use crate::recording::{Content, Finding, Recording, Symptom};
 
 /// The recording must have its other findings and its stall.
 pub(in crate::recording) fn report(recording: &mut Recording, breaches: &[WrongMessage]) {
-    recording.wrong_messages = WrongMessages::explaining(recording, breaches);
+    recording.explain_by(breaches);
     for breach in breaches {
-        let is_told = recording.wrong_messages.all().any(|told| told.rule == breach.rule);
+        let is_told = recording.wrong_messages().any(|told| told.rule == breach.rule);
         if !is_told
             && can_stand_alone(recording, breach)
             && let Some(finding) = finding_of(recording, breach)
         {
-            recording.wrong_messages.alone.push((finding.violation.clone(), breach.clone()));
             let at = recording.findings.partition_point(|it| it.moment() <= finding.moment());
             recording.findings.insert(at, finding);
         }
@@ -26,18 +25,17 @@ pub(in crate::recording) fn report(recording: &mut Recording, breaches: &[WrongM
 
 fn can_stand_alone(recording: &Recording, breach: &WrongMessage) -> bool {
     // Other recordings may leave changes out, and TinyKV's tests set states themselves.
-    let is_of_driver = recording.origin.hidden_faults && recording.has(Content::Deadlines);
+    let is_of_driver = recording.header.hidden_faults && recording.has(Content::Deadlines);
     let shows_every_change = recording.course() == Course::Mit || is_of_driver;
     // A lab that only elects need not look at logs, and each stage has its own checks.
-    let is_due = recording.origin.stage.is_none()
+    let is_due = recording.header.stage.is_none()
         && (recording.has(Content::Applies)
             || !matches!(breach.rule, VoteForOlderLog | WrongLastLogTerm));
     // After the harm, peers act on states that Raft never has.
     let is_first = recording.first_harmful().is_none_or(|it| breach.moment <= it.moment());
-    is_first && (recording.origin.tasks || shows_every_change && is_due)
+    is_first && (recording.header.tasks || shows_every_change && is_due)
 }
 
-/// `Symptom` is released and cannot grow, so the finding has the one that the rule prevents.
 fn finding_of(recording: &Recording, breach: &WrongMessage) -> Option<Finding> {
     let sent = Sent::at(recording, breach.send)?;
     let sender = EventAtPeer {
@@ -47,11 +45,13 @@ fn finding_of(recording: &Recording, breach: &WrongMessage) -> Option<Finding> {
     let place = EventAtPeer { event: breach.moment.events, id: breach.id };
     let proof = match &breach.proof {
         Some(proof) => proof.clone(),
-        None if recording.origin.tasks => reaction(recording, breach, place)?,
+        None if recording.header.tasks => reaction(recording, breach, place)?,
         None => return None,
     };
     let sends = sending(sent, sender)?;
-    Some(finding(recording, breach.rule.symptoms()[0], None, [(sender, sends), (place, proof)]))
+    let facts = [(sender, sends), (place, proof)];
+    let finding = finding(recording, Symptom::WrongMessage(breach.rule), None, facts);
+    Some(Finding { wrong_message: Some(breach.clone()), ..finding })
 }
 
 fn sending(sent: Sent<'_>, sender: EventAtPeer) -> Option<Evidence> {

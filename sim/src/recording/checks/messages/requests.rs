@@ -97,7 +97,7 @@ impl Requests {
         }
         // Many Rafts compare the lengths of their logs, which may be off by one on both sides.
         let index = sent.message.index?;
-        let tolerance = u64::from(!change.recording.origin.tasks);
+        let tolerance = u64::from(!change.recording.header.tasks);
         let is_wrong = ends.iter().all(|end| end.index.abs_diff(index) > tolerance);
         is_wrong.then_some((WrongLastLogIndex, [index, last.index], None))
     }

@@ -1,7 +1,7 @@
 //! Lists the commands of a step. It also captures new commands: the author acts in the cluster
 //! picture, and each action becomes a command of the step.
 
-use raft_sim::lesson::SolutionCommand;
+use raft_sim::sharing::lesson::SolutionCommand;
 use yew::prelude::*;
 
 use super::form::LessonForm;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::lesson::{Highlight, Picture, Step};
+use raft_sim::sharing::lesson::{Highlight, Picture, Step};
 use yew::prelude::*;
 
 use super::form::{LessonForm, select};
