@@ -68,7 +68,7 @@ impl Arguments {
         let mut options = Options::new(&self.folder, start);
         options.file_name = self.file_name();
         options.listen = self.addresses.get(&self.id).cloned();
-        // The released command line takes any address.
+        // This command line takes any address, and has no option for TLS.
         options.insecure = true;
         Ok(options)
     }

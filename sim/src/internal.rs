@@ -118,7 +118,7 @@ pub mod verdict {
     }
 }
 
-/// The stages in which a learner writes a Raft in JavaScript, and their checks.
+/// The stages in which a student writes a Raft in JavaScript, and their checks.
 pub mod stages {
     #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
     pub use crate::checker::driver::javascript::quickjs::QuickJs;

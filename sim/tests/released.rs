@@ -56,6 +56,14 @@ fn parsed(text: &str) -> Value {
     serde_json::from_str(text).unwrap()
 }
 
+/// The lines of a recording, with those of its header merged into the first.
+fn lines_of_recording(text: &str) -> Value {
+    let (header, events): (Vec<_>, Vec<_>) =
+        text.lines().map(parsed).partition(|line| line["do"].is_null());
+    let fields = header.into_iter().flat_map(|line| line.as_object().unwrap().clone());
+    [Value::Object(fields.collect())].into_iter().chain(events).collect()
+}
+
 /// Asserts that all written values are still there. A later version may add fields.
 fn assert_holds(now: &Value, written: &Value, place: &str) {
     match (now, written) {
@@ -160,8 +168,7 @@ fn a_recording_is_read_whole_and_breaks_the_same_rules() {
         let text = sample_0_2_0(name);
         let recording = Recording::read(&text).unwrap();
         assert_eq!((recording.events().len(), recording.problems()), (events, &[][..]), "{name}");
-        let lines = |text: &str| text.lines().map(parsed).collect::<Value>();
-        assert_holds(&lines(&recording.to_string()), &lines(&text), name);
+        assert_holds(&lines_of_recording(&recording.to_string()), &lines_of_recording(&text), name);
     }
     let now = parsed(&output(&["play", "voter-restarts-0.jsonl", "--json"], 1));
     let then = parsed(&sample_0_2_0("voter-restarts-0.findings.json"));
@@ -180,8 +187,11 @@ fn a_failed_stage_of_0_4_0_is_read_whole_and_replays() {
     let text = fs::read_to_string(folder_0_2_0().join("../0.4.0/stage.jsonl")).unwrap();
     let recording = Recording::read(&text).unwrap();
     assert_eq!(recording.problems(), []);
-    let lines = |text: &str| text.lines().map(parsed).collect::<Value>();
-    assert_holds(&lines(&recording.to_string()), &lines(&text), "stage.jsonl");
+    assert_holds(
+        &lines_of_recording(&recording.to_string()),
+        &lines_of_recording(&text),
+        "stage.jsonl",
+    );
     output(&["play", "../0.4.0/stage.jsonl"], 1);
     let out = tempfile::tempdir().unwrap();
     output(
@@ -196,10 +206,7 @@ fn the_recordings_of_check_are_read_whole_and_show_their_causes() {
         let text = sample_0_2_0(&format!("../0.7.0/{name}.jsonl"));
         let recording = Recording::read(&text).unwrap();
         assert_eq!(recording.problems(), [], "{name}");
-        let events = |text: &str| -> Value {
-            text.lines().map(parsed).filter(|line| line["recording"].is_null()).collect()
-        };
-        assert_holds(&events(&recording.to_string()), &events(&text), name);
+        assert_eq!(Recording::read(&recording.to_string()).unwrap(), recording, "{name}");
         recording
     };
     for key in ["vote-lost", "wrong-last-log-term/sendRequestVote"] {

@@ -47,7 +47,7 @@ struct Part {
     undecided: u64,
 }
 
-/// The only version that wrote parts without naming itself.
+/// A part without this field is from 0.2.0.
 fn unnamed_program() -> String {
     "0.2.0".into()
 }

@@ -15,7 +15,7 @@ use crate::scenario::outcome::Outcome;
 /// Makes the enum from lines `Name { value: Type } "A sentence with its {value}"`.
 ///
 /// Traces store these sentences, and `verify` compares them. So if you reword one that can end a
-/// trace, keep its released text after `=>`.
+/// trace, keep the text that stored traces have after `=>`.
 macro_rules! evidence {
     ($($name:ident { $($value:ident : $type:ty),* } $sentence:literal $(=> $stored:literal)?)+) => {
         /// One of the two facts that disagree when an invariant is broken.

@@ -30,7 +30,6 @@ mod time;
 
 pub use self::pattern_error::{PatternError, PatternProblem};
 pub use self::patterns::{LineMeaning, Patterns};
-use crate::input::json;
 use crate::recording::{Recording, RecordingError};
 
 /// The number of lines used to detect the kind of a file.
@@ -50,22 +49,4 @@ pub fn is_recording(text: &str) -> bool {
         let has = |name| line.contains(name);
         has("\"recording\":") || has("\"do\"") && has("\"at\"")
     }) || etcd::trace_in(text).is_some()
-}
-
-/// Returns true if the texts are parts of one run: each text has the events of a different peer.
-pub fn are_parts(texts: &[&str]) -> bool {
-    let mut owners = Vec::new();
-    for text in texts {
-        let mut peers = text.lines().filter_map(|line| {
-            let node = json::parse(line).ok()?;
-            node.get("peer").or_else(|| etcd::event(&node).get("nid"))?.number()?.whole()
-        });
-        match peers.next() {
-            Some(owner) if !owners.contains(&owner) && peers.all(|peer| peer == owner) => {
-                owners.push(owner);
-            }
-            _ => return false,
-        }
-    }
-    owners.len() > 1
 }

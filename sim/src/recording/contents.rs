@@ -130,7 +130,7 @@ impl Recording {
         self.contents.has(content)
     }
 
-    /// Returns true if facts of this kind would have lines. A learner's Raft reports all that it
+    /// Returns true if facts of this kind would have lines. A student's Raft reports all that it
     /// does, so what has no line has not happened.
     pub(super) fn would_show(&self, content: Content) -> bool {
         self.has(content) || self.header.stage.is_some()

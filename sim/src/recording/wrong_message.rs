@@ -9,7 +9,7 @@
 //! finding by itself, or the cause of a failure that follows it. Any other is listed among the
 //! facts of that failure.
 //!
-//! A learner's Raft is held to its *tasks*, whose sentences are binding. There each breach is a
+//! A student's Raft is held to its *tasks*, whose sentences are binding. There each breach is a
 //! finding, from the stage on that teaches its rule.
 
 use super::source::Quote;

@@ -48,11 +48,6 @@ fn a_second_leader_is_found() {
 fn one_file_for_each_node_gives_the_same_recording() {
     let parts =
         [3, 1, 2].map(|id| lines_where(|_, line| line.contains(&format!(r#""nid":"{id}""#))));
-    assert!(log_import::are_parts(&[&parts[0], &parts[1], &parts[2]]));
-    assert!(
-        !log_import::are_parts(&[&parts[0], &parts[0]])
-            && !log_import::are_parts(&[&parts[0], TRACE])
-    );
     assert_eq!(
         log_import::read(&parts.join("a line of the application\n")),
         log_import::read(TRACE)

@@ -71,8 +71,8 @@ fn traces_of_two_clusters_are_judged_apart() {
 #[test]
 fn a_file_that_cannot_be_played_is_refused_with_the_cause() {
     for (name, bytes, cause) in [
-        ("a.gz", &b"\x1f\x8b\x08\0\0"[..], "gzip"),
-        ("a.zip", b"PK\x03\x04\x14\0", "zip"),
+        ("a.gz", &b"\x1f\x8b\x08\0\0"[..], "compressed"),
+        ("a.zip", b"PK\x03\x04\x14\0", "compressed"),
         ("words.log", b"2025/03/01 10:00:00 nothing of Raft", "--patterns"),
     ] {
         let (code, said) = play(&[], &[(name, bytes)]);

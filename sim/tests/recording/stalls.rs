@@ -147,8 +147,8 @@ fn a_lock_that_is_never_released_explains_all_else() {
 fn only_the_recorder_says_that_a_thread_waits_for_its_own_lock() {
     let blames = |own_lock: bool| {
         let stuck = format!(
-            "{WITHOUT_PEER_2}2 blocked how='took_lock' source=['raft.go:7 hold','raft.go:20 tick']; \
-             blocked how='waits_with_lock' own_lock={own_lock} source='raft.go:21 tick'"
+            "{WITHOUT_PEER_2}2 blocked how='took_lock' source=['raft.go:7\\u0020hold','raft.go:20\\u0020tick']; \
+             blocked how='waits_with_lock' own_lock={own_lock} source='raft.go:21\\u0020tick'"
         );
         let recording = run(&stuck, &exchange("type='append' index=1 entries=1", ""), false);
         let saved = Recording::read(&recording.to_string()).unwrap();

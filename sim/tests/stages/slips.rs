@@ -1,4 +1,4 @@
-//! What a shown run tells beside its recording: slips of JavaScript, and the learner's own fields.
+//! What a shown run tells beside its recording: slips of JavaScript, and the student's own fields.
 
 use raft_sim::TextStyle;
 use raft_sim::internal::{Diagnosis, stages::Mistake, stall_in};

@@ -75,7 +75,7 @@ fn each_stage_has_a_solution_that_passes_it_and_fails_the_next() {
     }
 }
 
-/// A learner's timers differ from the reference's, and so do the runs of a check.
+/// A student's timers differ from the reference's, and so do the runs of a check.
 #[test]
 #[ignore = "slow: cargo xtask test slow-variants"]
 fn a_partial_solution_passes_whatever_its_timers_draw() {

@@ -1,4 +1,4 @@
-//! The clients of a learner's store, and live play with one.
+//! The clients of a student's store, and live play with one.
 
 use raft_sim::internal::{requests_in, step_of_fact};
 use raft_sim::recording::{Action, AnswerOutcome, ClientAction};

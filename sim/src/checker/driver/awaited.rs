@@ -21,7 +21,7 @@ pub(super) enum Awaited {
     Feature,
 }
 
-/// Tells a learner why a check was not reached.
+/// Tells a student why a check was not reached.
 pub(super) fn explain(awaited: Awaited) -> Text {
     match awaited {
         Awaited::Leader => Text::new(

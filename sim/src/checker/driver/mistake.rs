@@ -1,4 +1,4 @@
-//! An error in a learner's JavaScript that is no broken rule of Raft, such as an endless loop.
+//! An error in a student's JavaScript that is no broken rule of Raft, such as an endless loop.
 //!
 //! `javascript/sentences.js` words those that the script's runtime notices. The others are here.
 

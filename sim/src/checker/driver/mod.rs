@@ -14,8 +14,8 @@
 //! | `recovery.rs` | the end of each run: a healed majority must elect and commit |
 //! | `run.rs` | runs a plan, judges it and makes it smaller |
 //! | `check.rs` | the protocol checker, and the scenarios that fit a program |
-//! | `javascript/`, `mistake.rs` | a learner's classes in JavaScript as a child, and its errors |
-//! | `stages/` | the scenarios in the order in which a learner passes them |
+//! | `javascript/`, `mistake.rs` | a student's classes in JavaScript as a child, and its errors |
+//! | `stages/` | the scenarios in the order in which a student passes them |
 
 mod awaited;
 #[cfg(not(target_arch = "wasm32"))]

@@ -1,4 +1,4 @@
-//! A text for a learner, in both languages.
+//! A text for a student, in both languages.
 
 use serde::{Deserialize, Serialize};
 

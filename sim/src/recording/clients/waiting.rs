@@ -8,7 +8,7 @@ use crate::recording::{Action, Blockage, Event, Recording, Symptom};
 
 /// A clerk or a handler that does nothing for so long is stuck. No lab waits that long on purpose.
 const SILENCE_US: u64 = 5_000_000;
-/// A learner's clients give up on a call soon after this time.
+/// A student's clients give up on a call soon after this time.
 const SILENCE_IN_TASKS_US: u64 = 1_000_000;
 
 /// A test that has failed counts as a deadline for the requests that have waited so long on a whole

@@ -21,7 +21,7 @@ impl Cluster<'_> {
         self.record(Action::note(self.with_numbers(text)));
     }
 
-    /// A learner's peers have their ids as numbers, so `chinese` stays as it is.
+    /// A student's peers have their ids as numbers, so `chinese` stays as it is.
     pub(in crate::checker::driver) fn note_with_translation(
         &mut self,
         text: &str,

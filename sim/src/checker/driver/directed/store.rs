@@ -12,7 +12,7 @@ const OTHER_KEY: &str = KEYS[1];
 const PEERS: [u64; 3] = [1, 2, 3];
 /// Nearly all handlers give up within this time.
 const PATIENCE_US: u64 = 2_500_000;
-/// A healthy cluster answers within this time, which is just below the timeout of a learner's clients.
+/// A healthy cluster answers within this time, which is just below the timeout of a student's clients.
 const PROMPT_US: u64 = 1_450_000;
 /// The state of a lab's Raft grows beyond its limit with fewer writes than this.
 const WRITES_FOR_SNAPSHOT: usize = 80;

@@ -21,7 +21,7 @@ function jsonOf(event) {
  * Tells what a step has that was not told yet.
  * @param {number} ask
  * @param {Step} step
- * @param {Record<string, string>} [fields] The learner's own fields that have changed.
+ * @param {Record<string, string>} [fields] The student's own fields that have changed.
  */
 export function answerOfStep(ask, step, fields) {
   const { events, notes, disk, unsaved } = step;

@@ -1,4 +1,4 @@
-// The clients of a learner's store. A client has one *request* at a time, and makes *calls* to one
+// The clients of a student's store. A client has one *request* at a time, and makes *calls* to one
 // peer after the other until it has an answer.
 
 import { forgetWitnesses } from "./reads.js";

@@ -1,4 +1,4 @@
-// The learner's own fields as texts, for the editor to show at each event.
+// The student's own fields as texts, for the editor to show at each event.
 
 import { cut, run } from "./run.js";
 import { noteOwnField } from "./slips.js";

@@ -1,6 +1,6 @@
-//! Runs a learner's classes `Peer` and `Store`, whose API `docs/javascript.md` describes.
+//! Runs a student's classes `Peer` and `Store`, whose API `docs/javascript.md` describes.
 //!
-//! The *runtime* is JavaScript of ours that runs beside the learner's *script* in an *engine*, and
+//! The *runtime* is JavaScript of ours that runs beside the student's *script* in an *engine*, and
 //! answers the questions of the peer protocol. The engine is QuickJS: compiled to wasm for the page
 //! (`web/editor/src/engine.js`), and native for the terminal. It has no function that reaches outside,
 //! and each run gets a new one.
@@ -9,7 +9,7 @@
 //! | --- | --- |
 //! | `runtime.js` | questions, starts and crashes |
 //! | `answers.js` | answers as JSON |
-//! | `raft.js`, `log.js`, `service.js` | the learner's API |
+//! | `raft.js`, `log.js`, `service.js` | the student's API |
 //! | `clients.js` | the clients of a store |
 //! | `reads.js` | whether a majority has confirmed a get |
 //! | `data.js` | what entries and commands may hold |
@@ -17,7 +17,7 @@
 //! | `messages.js` | what a message must have, and what the rules learn of it |
 //! | `run.js` | the state of a run, and its events |
 //! | `explain.js`, `loops.js`, `sentences.js` | errors as sentences at a line |
-//! | `fields.js`, `slips.js` | the learner's own fields, and slips such as a misspelt one |
+//! | `fields.js`, `slips.js` | the student's own fields, and slips such as a misspelt one |
 //! | `quickjs.rs` | the native engine |
 
 #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
@@ -101,7 +101,7 @@ impl Child for Box<dyn Engine> {
     }
 }
 
-/// A learner's code without syntax errors.
+/// A student's code without syntax errors.
 #[derive(Clone, Debug)]
 pub struct Script(String);
 
@@ -132,7 +132,7 @@ impl Script {
     }
 
     /// Starts an engine that answers the peer protocol for one run. With `sources`, each event names
-    /// the lines that did it, and answers have the learner's fields and slips. Stage 0 is the last one
+    /// the lines that did it, and answers have the student's fields and slips. Stage 0 is the last one
     /// that the script has the classes for.
     ///
     /// # Errors

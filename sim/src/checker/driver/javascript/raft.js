@@ -1,4 +1,4 @@
-// The class that a learner extends. Each change of the paper's state reports itself as an event.
+// The class that a student extends. Each change of the paper's state reports itself as an event.
 
 import { commandText, frozenCopy, isCommand, isLostInJson } from "./data.js";
 import { checkOwnCopy, diskOf, tellsUnsaved } from "./disk.js";
@@ -81,7 +81,7 @@ export class Raft {
     const from = run.machine.id;
     if (!isPeer(to) || to === from) throw new Misuse("receiver", shown(to));
     run.sending = String(message?.type);
-    // A plain copy, in which our own reads of missing fields are no slips of the learner.
+    // A plain copy, in which our own reads of missing fields are no slips of the student.
     const fields = typeof message === "object" && message !== null ? { ...message, from } : message;
     const event = describeMessage(fields);
     const second = Math.floor(run.nowUs / 1e6);

@@ -19,12 +19,12 @@ import { SENTENCES } from "./sentences.js";
  * @property {Error} [earlyApply] The place of the last apply beyond `commitIndex`.
  * @property {Error} [earlyCommit] The place of the last commit beyond the log.
  * @property {Disk} saved What its last `save` has written, or is writing.
- * @property {any} [peer] The learner's `Peer`.
- * @property {any} [store] The learner's `Store`, from stage 9 on.
+ * @property {any} [peer] The student's `Peer`.
+ * @property {any} [store] The student's `Store`, from stage 9 on.
  * @property {[string, number, unknown][]} beforeStore The calls that wait for the store to be made.
  * @property {Map<number, number>} covered For each term, the last index that its requests to this peer have covered.
  * @property {Map<string, number>} waiting The id of the call that waits here for each request.
- * @property {Map<string, string>} fields The learner's own fields, as they were reported last.
+ * @property {Map<string, string>} fields The student's own fields, as they were reported last.
  */
 
 /** The stage from which each part of Raft is asked for. */
@@ -48,7 +48,7 @@ export const run = {
   nowUs: 0,
   /** That of the latest message or call. */
   lastId: 0,
-  /** The name of the learner's method that the runtime has called. */
+  /** The name of the student's method that the runtime has called. */
   handler: "",
   /** The peer whose message is being handled, or 0. */
   sender: 0,
@@ -149,7 +149,7 @@ export function placesIn(stack) {
 export const sourceIn = (stack) => placesIn(stack).map((it) => `peer.js:${it.line} ${it.name}`.trim());
 
 /**
- * Calls a method of the learner's `Peer` or `Store`.
+ * Calls a method of the student's `Peer` or `Store`.
  * @param {any} owner
  * @param {string} name
  * @param {unknown} [first]
@@ -181,7 +181,7 @@ export function emit(event) {
 }
 
 /**
- * A value as a learner would write it, cut to a length for sentences.
+ * A value as a student would write it, cut to a length for sentences.
  * @param {unknown} value
  */
 export function shown(value, most = 60) {

@@ -1,4 +1,4 @@
-// Answers the questions of docs/peer-protocol.md with the learner's classes `Peer` and `Store`. Before
+// Answers the questions of docs/peer-protocol.md with the student's classes `Peer` and `Store`. Before
 // `hello`, the host asks `compile` or `load`.
 //
 // A stage asks thousands of questions, and QuickJS is an interpreter. `stringify`, spreading, `for of`

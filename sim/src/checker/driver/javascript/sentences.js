@@ -1,4 +1,4 @@
-// What a learner is told of each kind of mistake, in English and in Chinese.
+// What a student is told of each kind of mistake, in English and in Chinese.
 
 /** @satisfies {Record<string, (...values: any[]) => [string, string]>} */
 export const SENTENCES = {

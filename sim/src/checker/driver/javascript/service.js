@@ -1,4 +1,4 @@
-// The class that a learner's `Store` extends, and the service above a peer that has no store.
+// The class that a student's `Store` extends, and the service above a peer that has no store.
 
 import { calls } from "./clients.js";
 import { commandText } from "./data.js";

@@ -69,7 +69,7 @@ const watcher = (owner) =>
   );
 const DATA_WATCHER = watcher("");
 
-/** @param {object[]} prototypes Those of the classes that a learner extends. */
+/** @param {object[]} prototypes Those of the classes that a student extends. */
 export function lookForSlips(prototypes) {
   for (const prototype of prototypes) Object.setPrototypeOf(prototype, watcher("this"));
   for (const [type, wrong, right] of /** @type {const} */ ([[Set, "length", "size"], [Map, "length", "size"], [Array, "size", "length"]])) {
@@ -98,7 +98,7 @@ export function watched(data) {
 export const noteLostField = (name) => slips.has(`lost ${name}`) || addSlip(`lost ${name}`, "lost", lineHere(), name);
 
 /**
- * Looks at one of the learner's own fields.
+ * Looks at one of the student's own fields.
  * @param {string} name
  * @param {boolean} hasNaN
  */

@@ -12,10 +12,10 @@ use crate::checker::driver::plan::Plan;
 use crate::checker::driver::run::Run;
 use crate::scenario::TimedCommand;
 
-/// The most runs for making a failing random run smaller. The learner waits for them.
+/// The most runs for making a failing random run smaller. The student waits for them.
 const SHRINK_TRIES: usize = 60;
 
-/// Work on a learner's `code`.
+/// Work on a student's `code`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "do", rename_all = "snake_case")]
 #[allow(missing_docs, reason = "the variants explain their fields")]

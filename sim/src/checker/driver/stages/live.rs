@@ -1,4 +1,4 @@
-//! Live play: a learner's peers under the learner's own faults and writes. Each change of the
+//! Live play: a student's peers under the student's own faults and writes. Each change of the
 //! commands gives a new run from the start, which is the same as the last one up to that change.
 
 use crate::checker::driver::cluster::{Cluster, FAST_LATENCY, note};

@@ -1,4 +1,4 @@
-//! The eleven stages in which a learner writes a Raft and its store. The *checks* of a stage are directed scenarios
+//! The eleven stages in which a student writes a Raft and its store. The *checks* of a stage are directed scenarios
 //! and ranges of random runs that need nothing of a later stage. The page and the terminal make the
 //! same runs, and one [`Tally`](tally::Tally) decides for both.
 

@@ -16,7 +16,7 @@ use crate::checker::driver::run::Run;
 pub struct Shown {
     /// The text of the recording's file.
     pub recording: String,
-    /// The changes of the learner's own fields, in the order of time.
+    /// The changes of the student's own fields, in the order of time.
     pub fields: Vec<FieldChange>,
     /// Slips of JavaScript that may explain a failure.
     pub slips: Vec<Mistake>,

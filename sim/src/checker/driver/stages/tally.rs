@@ -40,7 +40,7 @@ impl Outcome {
         }
     }
 
-    /// Returns true if the learner may go on.
+    /// Returns true if the student may go on.
     pub fn passes(&self) -> bool {
         matches!(self, Self::Passed | Self::RuledOut)
     }

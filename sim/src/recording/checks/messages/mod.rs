@@ -128,7 +128,7 @@ impl Breaches {
         self.all.push(WrongMessage { rule, id, moment, send, line, numbers, proof });
     }
 
-    /// The breaches that rest on no guess, and on nothing that a learner has yet to be taught.
+    /// The breaches that rest on no guess, and on nothing that a student has yet to be taught.
     pub(super) fn trusted(mut self, recording: &Recording) -> Vec<WrongMessage> {
         use MessageRule::*;
         if recording.header.tasks {
