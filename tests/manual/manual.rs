@@ -39,7 +39,7 @@ fn pages() -> Vec<String> {
 }
 
 fn without_blanks(code: &str) -> String {
-    code.split_whitespace().collect()
+    code.replace("pub(crate) ", "").split_whitespace().collect()
 }
 
 #[test]
@@ -83,10 +83,11 @@ fn paths_of_the_core<F: raft_core::storage_kit::Fixture>(mut fixture: F, storage
     let _ = (RawNode::first_start, RawNode::restart, RawNode::join, RawNode::set_start_id);
     let _ = (RawNode::step, RawNode::status, RawNode::store_mut);
     let _ = (RawNode::awaited_snapshots, RawNode::is_replaying);
-    let _ = (MemStorage::compact, MemStorage::create_snapshot, MemStorage::snapshot);
+    let _ = (MemStorage::compact, MemStorage::snapshot);
+    let _ = MemStorage::create_snapshot(&mut storage.clone(), 1, None, "");
     let _ =
-        (Storage::members_index(storage), Storage::term(storage, 1), Storage::snapshot(storage, 1));
-    let _ = raft_core::prost::Message::encode_to_vec(&Message::default());
+        (Storage::members_index(storage), Storage::term(storage, 1), Storage::snapshot(storage));
+    let _ = <Message as raft_core::prost::Message>::encode_to_vec;
     storage_kit::check(&mut fixture, 0);
     fields!(Config::applied, Config::async_persist, Config::peers, Config::share_commit);
     fields!(Message::to, Ready::first_members, Ready::soft_state);

@@ -46,7 +46,7 @@ flow("a damaged file shows the rest, and a useless one changes nothing", async (
   await notice(page, /lines skipped: 1\b.*truncated.* line 92/);
   const picture = await readFile(source("www/icon-192.png"));
   await choose(page, { "a.png": picture, empty: "", newer: '{"recording":2}' });
-  await notice(page, /a\.png [^:]*: invalid UTF-8/);
+  await notice(page, /a\.png [^:]*: [^.]*binary/);
   await notice(page, /empty [^:]*: [^.]*empty/);
   await notice(page, /newer [^:]*: [^.]*version 2/);
   await shown(page, "TestCut");
