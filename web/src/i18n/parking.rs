@@ -13,6 +13,7 @@ texts! {
         "Saves this branch in place of your run. What your run wrote after the branch began is no longer saved"
         "保存此分支并取代你的运行。你的运行在分叉之后写入的内容将不再保存"
     }
+    undo_loss { "Undo" "撤销" }
     return_to_run { "Return" "返回" }
     return_to_run_label { "Leave this and return to your run" "返回 你的运行" }
     previous_cluster_kept {

@@ -17,7 +17,7 @@ use crate::platform::kept::Kept;
 use crate::platform::{files, wait};
 use crate::storage::{
     self, ClusterList, ClusterListError, CommitPosition, Disk, DiskLost, DiskOptions, ExportFile,
-    Observer, ObserverEvent, OpenError, PageLifecycle, Warning, Writer,
+    Observer, ObserverEvent, OpenError, PageLifecycle, Persistence, Warning, Writer,
 };
 
 /// sessionStorage and localStorage hold the number of the last opened cluster under this key.
@@ -69,6 +69,7 @@ pub(super) struct SavedCluster {
     /// The user has chosen a run in memory. False if the run is in memory only because the saved
     /// cluster could not be opened.
     detached: Cell<bool>,
+    has_asked_to_keep_storage: Cell<bool>,
 }
 
 /// A cluster that another tab runs.
@@ -121,6 +122,14 @@ impl Session {
     /// Returns true if a power cut may lose acknowledged writes.
     pub(crate) fn is_relaxed(&self) -> bool {
         self.saved_cluster.relaxed.get()
+    }
+
+    /// Call this when the user has saved something of their own. The first call of a visit asks the
+    /// browser not to evict the page's storage.
+    pub(crate) fn ask_to_keep_storage(&self) {
+        if !self.embedded && !self.saved_cluster.has_asked_to_keep_storage.replace(true) {
+            spawn_local(async { _ = Persistence::request().await });
+        }
     }
 
     /// Returns true if this tab runs and saves the cluster with this number.

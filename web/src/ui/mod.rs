@@ -125,6 +125,9 @@ pub(crate) enum UiAction {
     LeaveWhatIf,
     ReturnToOwnRun,
     KeepBranch,
+    /// Bring back the work that was destroyed last.
+    UndoLoss,
+    DismissUndo,
     /// Hide the result of a read in the past.
     DropPastRead,
     /// Hide the reason why the last action failed.

@@ -29,6 +29,7 @@ pub(crate) mod story_offer;
 pub(crate) mod term_strip;
 pub(crate) mod tied_requests;
 pub(crate) mod tool_frame;
+pub(crate) mod undo;
 
 /// The CSS classes of terms, indexed by the term's hue.
 pub(crate) const TERM_CLASSES: [&str; 7] = ["t0", "t1", "t2", "t3", "t4", "t5", "t6"];

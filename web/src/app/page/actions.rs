@@ -171,6 +171,8 @@ impl App {
                 self.act_in_session(session, SessionAction::KeepBranch);
                 window::focus_after_render(".player .play");
             }
+            UiAction::UndoLoss => session.undo_loss(),
+            UiAction::DismissUndo => session.dismiss_undo(),
             UiAction::DropPastRead => session.forget_past_read(),
             UiAction::OpenWhatIf => self.open_what_if(session, &BTreeMap::new()),
             UiAction::LeaveWhatIf => self.leave_what_if(session),

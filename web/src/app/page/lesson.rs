@@ -14,6 +14,7 @@ use crate::ui::{DrawerState, PanelProps, Tool, UiAction};
 use crate::widgets::answers::answer_of_key;
 use crate::widgets::deferred::Deferred;
 use crate::widgets::parking::parked_bar;
+use crate::widgets::undo::undo_notice;
 
 impl App {
     pub(super) fn lesson_view(&self, props: &PanelProps) -> Html {
@@ -21,6 +22,7 @@ impl App {
             <main class="in-lesson">
                 if !self.large || self.narrow { { parked_bar(props) } }
                 { self.lesson_notices() }
+                { undo_notice(props) }
                 <Deferred<LessonView>
                     panel={props.clone()} is_large={self.large && !self.narrow} theme={Some(self.theme)}
                     is_embedded={props.session.is_embedded()} reduced_motion={self.reduced_motion}

@@ -23,6 +23,7 @@ use crate::session::random_seed;
 use crate::ui::{Dialog, PanelProps, Tool, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::parking::parked_bar;
+use crate::widgets::undo::undo_notice;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct WhatIfProps {
@@ -46,7 +47,10 @@ pub(crate) fn WhatIf(props: &WhatIfProps) -> Html {
     html! {
         <div class={classes!("what-if", is_bare.then_some("bare"))}>
             { toolbar(props, &view, &act) }
-            if !is_bare { { parked_bar(panel) }<Rail panel={panel.clone()} open={None::<Tool>} /> }
+            if !is_bare {
+                <div class="notices">{ parked_bar(panel) }{ undo_notice(panel) }</div>
+                <Rail panel={panel.clone()} open={None::<Tool>} />
+            }
             <main>
                 { text_box(panel, &view, &act) }
                 <div class={classes!("typed-logs", (!view.error.is_empty()).then_some("outdated"))}>

@@ -1,0 +1,23 @@
+//! The notice that says what an action has destroyed, and offers to bring it back.
+
+use yew::prelude::*;
+
+use super::icon::{Icon, icon};
+use crate::ui::{PanelProps, UiAction};
+
+pub(crate) fn undo_notice(panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let Some(what_went) = panel.session.undo_text(lang) else { return Html::default() };
+    html! {
+        <div class="undo-notice">
+            <p role="alert">{ what_went }</p>
+            <button class="main" onclick={panel.does::<MouseEvent>(UiAction::UndoLoss)}>{ lang.undo_loss() }</button>
+            <button
+                class="quiet only-icon" aria-label={lang.dismiss()}
+                onclick={panel.does::<MouseEvent>(UiAction::DismissUndo)}
+            >
+                { icon(Icon::Close) }
+            </button>
+        </div>
+    }
+}
