@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { crc32, deflateRawSync, inflateRawSync } from "node:zlib";
 
 import { axeFaults, installAxe } from "./lib/axe.mjs";
 import { launch } from "./lib/browser.mjs";
@@ -16,6 +17,16 @@ const sees = (page, text) => panel(page).getByText(text).first().waitFor({ timeo
 async function crash(page, peer) {
   await selectPeer(page, peer);
   await press(page, `Crash peer ${peer}`);
+}
+
+/** The same result under another name. */
+function renamed(link, name) {
+  const [address, fragment] = link.split("#");
+  const run = JSON.parse(inflateRawSync(Buffer.from(fragment.slice(1), "base64url").subarray(4)).toString());
+  const deflated = deflateRawSync(JSON.stringify({ ...run, view: { ...run.view, name } }));
+  const checksum = Buffer.alloc(4);
+  checksum.writeUInt32BE(crc32(deflated));
+  return `${address}#${fragment[0]}${Buffer.concat([checksum, deflated]).toString("base64url")}`;
 }
 
 test("a puzzle is solved and handed in, and 200 results become a table and a file", async (t) => {
@@ -50,13 +61,13 @@ test("a puzzle is solved and handed in, and 200 results become a table and a fil
   const teacher = await open(browser, url, "?memory=1&paused=1");
   await tool(teacher, "Lessons");
   await press(teacher, "Check results");
-  const links = [...Array(199).fill(link), link.slice(0, -10)];
+  const links = [link, ...Array.from({ length: 198 }, (_, at) => renamed(link, `Student ${at}`)), link.slice(0, -10)];
   await teacher.getByLabel("Paste links").fill(links.join(" "));
   await teacher.getByText("199 of 199 solved").waitFor({ timeout: 180_000 });
   await teacher.getByRole("row", { name: /Result 200.*cut short/ }).waitFor();
   const [download] = await Promise.all([teacher.waitForEvent("download"), press(teacher, "Save as CSV")]);
   const lines = readFileSync(await download.path(), "utf8").split("\r\n");
-  assert.equal(lines[1], `"'=<b>Ada</b>","2: A small circle","Solved",2,1,4,"'=<b>Ada</b>",1,""`);
+  assert.equal(lines[1], `"'=<b>Ada</b>","2: A small circle","Solved",2,1,4,"Student 0",1,""`);
   await button(teacher, "=<b>Ada</b>").first().press("Enter");
   await sees(teacher, "Solved, in 4 moves.");
   await installAxe(teacher);

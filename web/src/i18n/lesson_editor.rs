@@ -1,9 +1,9 @@
 //! Texts of the lesson editor.
 
-use raft_sim::sharing::lesson::Check;
+use raft_sim::sharing::lesson::{Check, Picture};
 
 use super::{Lang, say, texts};
-use raft_sim::sharing::lesson::Picture;
+use crate::lessons::draft::{DraftLoss, StepPart};
 
 texts! {
     lesson_title { "Title" "标题" }
@@ -16,6 +16,10 @@ texts! {
     speed_ms { "Milliseconds per second" "每秒的毫秒数" }
     texts_language { "Language of the texts" "文字的语言" }
     own_texts { "Your texts" "原文" }
+    draft_is_translated {
+        "Some readers see a translation. If you change a text, change its translation too."
+        "有些读者看到的是译文。修改文字时，请一并修改译文。"
+    }
 
     steps { "Steps" "步骤" }
     add_step { "Add step" "添加步骤" }
@@ -42,6 +46,7 @@ texts! {
     time_runs_for(time: &str) { "time runs for {time}" "时间运行 {time}" }
     time_runs_on { "time runs on" "时间一直运行" }
     take_moment { "Begin with this picture" "从当前画面开始" }
+    begin_on_fresh_cluster { "Begin on a fresh cluster" "从全新的集群开始" }
     drop_moment { "Continue from the previous step" "改为从上一步继续" }
     time_of_step { "Then" "然后" }
     play_ms { "Milliseconds" "毫秒" }
@@ -107,6 +112,12 @@ texts! {
     copy_lesson_link { "Copy link to the lesson" "复制课程链接" }
     save_lesson { "Save lesson as file" "将课程保存为文件" }
     lesson_too_long { "The lesson is too long for a link: save it as a file" "课程太长，无法放进链接：请保存为文件" }
+    lesson_too_large {
+        "The lesson’s runs are too large for a file. In the steps that begin on your own run, choose “Begin on a fresh cluster”."
+        "课程中的运行太大，无法保存为文件。请在从你自己的运行开始的步骤中选择“从全新的集群开始”。"
+    }
+    step_without_text(step: usize) { "step {step} has no text" "第 {step} 步没有文字" }
+    empty_field_of_step(label: &str, step: usize) { "“{label}” is empty in step {step}" "第 {step} 步的“{label}”是空的" }
     throw_draft { "Discard draft" "丢弃草稿" }
     close_draft { "Stop writing" "停止编写" }
     lesson_refused(why: &str) { "The lesson cannot be shared yet: {why}" "课程还不能分享：{why}" }
@@ -131,6 +142,30 @@ texts! {
 }
 
 impl Lang {
+    #[rustfmt::skip]
+    pub(crate) fn draft_loss(self, loss: DraftLoss) -> String {
+        let step = match loss {
+            DraftLoss::Capture(at) | DraftLoss::Step(at) | DraftLoss::Part(at, _) => at + 1,
+            _ => 0,
+        };
+        match loss {
+            DraftLoss::Discarded => say!(self, "Your lesson draft was discarded.", "你的课程草稿已丢弃。"),
+            DraftLoss::Replaced => say!(self, "Your earlier lesson draft was replaced.", "你之前的课程草稿已被替换。"),
+            DraftLoss::ChangedInOtherTab => say!(self, "Another tab has replaced or discarded this tab’s lesson draft.", "另一个标签页替换或丢弃了此标签页的课程草稿。"),
+            DraftLoss::LaterEdits => say!(self, "The other edits of the lesson draft were replaced.", "课程草稿的其他修改已被替换。"),
+            DraftLoss::Capture(_) => say!(self, "The recording for step {step} was dropped.", "第 {step} 步的录制已丢弃。"),
+            DraftLoss::Step(_) => say!(self, "Step {step} was removed.", "第 {step} 步已删除。"),
+            DraftLoss::Part(_, StepPart::Task) => say!(self, "The task of step {step} was removed.", "第 {step} 步的任务已删除。"),
+            DraftLoss::Part(_, StepPart::Condition) => say!(self, "A condition of step {step} was removed.", "第 {step} 步的一个条件已删除。"),
+            DraftLoss::Part(_, StepPart::Question) => say!(self, "The question of step {step} was removed.", "第 {step} 步的问题已删除。"),
+            DraftLoss::Part(_, StepPart::Answer) => say!(self, "An answer of step {step} was removed.", "第 {step} 步的一个答案已删除。"),
+            DraftLoss::Part(_, StepPart::Reveal) => say!(self, "What happens next in step {step} was removed.", "第 {step} 步中接下来发生的事已删除。"),
+            DraftLoss::Part(_, StepPart::Commands) => say!(self, "Recorded commands of step {step} were removed.", "第 {step} 步录制的命令已删除。"),
+            DraftLoss::Part(_, StepPart::Highlight) => say!(self, "The earlier highlight of step {step} was removed.", "第 {step} 步原来的标示已去掉。"),
+            DraftLoss::Part(_, StepPart::Start) => say!(self, "The beginning of step {step} was replaced.", "第 {step} 步的起点已被替换。"),
+        }
+    }
+
     pub(crate) fn picture(self, picture: Picture) -> &'static str {
         match picture {
             Picture::Both => {

@@ -18,10 +18,18 @@ texts! {
     back_to_puzzle { "Back to the puzzle" "回到谜题" }
     no_puzzle(id: &str) { "there is no puzzle {id}" "没有谜题 {id}" }
     puzzle_hides_bugs { "The list of bugs is closed during a puzzle." "解谜期间不能查看错误列表。" }
-    not_in_puzzle(moves: usize) {
-        "A puzzle takes up to {moves} single moves in your own run, after its set-up, and no fault that breaks even a correct Raft."
-        "谜题只接受你在自己的运行中、在布置完成之后的单个操作，最多 {moves} 步，也不接受连正确的 Raft 都承受不了的故障。"
+    not_in_puzzle(moves: usize, minutes: u64) {
+        "A puzzle runs for up to {minutes} minutes. It takes up to {moves} single moves that fit into a link, in your own run, after its set-up, and no fault that breaks even a correct Raft."
+        "谜题最多运行 {minutes} 分钟。它只接受你在自己的运行中、在布置完成之后的单个操作，最多 {moves} 步，且要能放进链接，也不接受连正确的 Raft 都承受不了的故障。"
     }
+    puzzle_time_is_up(minutes: u64) {
+        "The clock has stopped, because a result holds at most {minutes} minutes. Go back in time, and go on from there."
+        "时钟已停止，因为结果最多包含 {minutes} 分钟。请回到之前的时刻，从那里继续。"
+    }
+    attempt_from_link { "This attempt is from a link." "这次尝试来自链接。" }
+    open_own_attempt { "Open my own" "打开我自己的" }
+    open_solution { "Open my solution" "打开我的解法" }
+    moves_changed_in_other_tab { "Another tab has replaced this tab’s moves in the puzzle." "另一个标签页替换了此标签页在谜题中的操作。" }
     break_a_rule { "Break it" "触发违规" }
     name_the_cause { "Name the cause" "说出原因" }
     how_to_play {
@@ -138,6 +146,20 @@ impl Lang {
     pub(crate) fn solved_in(self, moves: usize) -> String {
         let noun = if moves == 1 { "move" } else { "moves" };
         say!(self, "Solved, in {moves} {noun}.", "用 {moves} 步解出。")
+    }
+
+    pub(crate) fn moves_removed(self, moves: usize) -> String {
+        let noun = if moves == 1 { "move was" } else { "moves were" };
+        say!(
+            self,
+            "{moves} {noun} removed from your attempt.",
+            "已从你的尝试中删除 {moves} 步操作。"
+        )
+    }
+
+    pub(crate) fn results_cleared(self, rows: usize) -> String {
+        let noun = if rows == 1 { "result was" } else { "results were" };
+        say!(self, "{rows} {noun} cleared.", "已清空 {rows} 个结果。")
     }
 
     /// The commands of one move. Links that are cut or mended together are listed together.

@@ -9,6 +9,7 @@
 //! | `gallery/` | the puzzles, one JSON file each, with a solution beside it for the tests |
 //! | `gallery.rs` | the list of puzzles |
 //! | `attempt.rs` | what one reader has done, and its link |
+//! | `kept.rs` | keeps the reader's own attempts and solutions in the browser |
 //! | `replay.rs` | plays moves on a puzzle, also with another bug or none |
 //! | `pasted_links.rs` | finds results in pasted text |
 //! | `results.rs` | the table of many results |
@@ -17,12 +18,15 @@
 mod attempt;
 pub(crate) mod csv;
 mod gallery;
+mod kept;
 mod pasted_links;
 mod replay;
 pub(crate) mod results;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use self::attempt::{Attempt, MOVES_MAX, NAME_MAX, ResultError, is_allowed};
+pub(crate) use self::attempt::{
+    Attempt, END_US_MAX, MINUTES_MAX, MOVES_MAX, NAME_MAX, ResultError, is_allowed,
+};
 pub(crate) use self::gallery::{HINTS, Puzzle};
 pub(crate) use self::replay::{Ending, ending_with};

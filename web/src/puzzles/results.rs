@@ -133,11 +133,23 @@ impl ResultTable {
         self.revision
     }
 
-    pub(crate) fn clear(&mut self) {
-        *self = Self { revision: self.revision + 1, ..Self::default() };
+    /// Empties the table, and returns what it held.
+    pub(crate) fn clear(&mut self) -> Self {
+        let revision = self.revision + 1;
+        std::mem::replace(self, Self { revision, ..Self::default() })
     }
 
-    /// Adds a row for each link in `text` that an earlier text did not have.
+    /// Brings cleared rows back. The rows that were added since come after them.
+    pub(crate) fn put_back(&mut self, cleared: Self) {
+        let revision = self.revision + 1;
+        for row in std::mem::replace(self, Self { revision, ..cleared }).rows {
+            if !self.has(&row.link) {
+                self.push(row.line, row.link.clone());
+            }
+        }
+    }
+
+    /// Adds a row for each link in `text` that the table does not have.
     ///
     /// # Errors
     /// Nothing was added.
@@ -145,8 +157,19 @@ impl ResultTable {
         if text.len() > TEXT_BYTES_MAX {
             return Err(PasteError::TooLong);
         }
-        let is_new = |(_, link): &(usize, String)| self.rows.iter().all(|row| row.link != *link);
-        let links: Vec<_> = links_in(text).filter(is_new).take(ROWS_MAX + 1).collect();
+        let mut links: Vec<(usize, String)> = Vec::new();
+        for (line, link) in links_in(text).filter(|(_, link)| !self.has(link)) {
+            // A mail may quote a result again. But several students may send the same wrong address.
+            let is_repeated = |(at, other): &(usize, String)| {
+                *other == link && (*at == line || !is_address(&link))
+            };
+            if !links.iter().any(is_repeated) {
+                links.push((line, link));
+            }
+            if links.len() > ROWS_MAX {
+                break;
+            }
+        }
         if links.is_empty() {
             return Err(PasteError::NoNewLink);
         }
@@ -154,19 +177,27 @@ impl ResultTable {
             return Err(PasteError::TooManyLinks);
         }
         for (line, link) in links {
-            self.rows.push(Rc::new(ResultRow {
-                number: self.rows.len() + 1,
-                line,
-                link,
-                attempt: None,
-                ending: None,
-                terms: Vec::new(),
-                same_as: None,
-                other_version: None,
-            }));
+            self.push(line, link);
         }
         self.revision += 1;
         Ok(())
+    }
+
+    fn has(&self, link: &str) -> bool {
+        self.rows.iter().any(|row| row.link == link)
+    }
+
+    fn push(&mut self, line: usize, link: String) {
+        self.rows.push(Rc::new(ResultRow {
+            number: self.rows.len() + 1,
+            line,
+            link,
+            attempt: None,
+            ending: None,
+            terms: Vec::new(),
+            same_as: None,
+            other_version: None,
+        }));
     }
 
     pub(crate) fn is_checking(&self) -> bool {

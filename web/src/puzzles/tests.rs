@@ -8,7 +8,7 @@ use raft_sim::{Command, DiskFault, Op, SharedRun, TimedCommand, from_json};
 
 use super::csv::csv;
 use super::results::{PasteError, ROWS_MAX, ResultStatus, ResultTable, TEXT_BYTES_MAX};
-use super::{Attempt, Ending, HINTS, MOVES_MAX, Puzzle, ResultError, ending_with};
+use super::{Attempt, END_US_MAX, Ending, HINTS, MOVES_MAX, Puzzle, ResultError, ending_with};
 use crate::i18n::Lang;
 
 /// The moves of `gallery/<id>.test.json`, with the right cause.
@@ -165,7 +165,8 @@ fn links_are_found_in_any_text_and_a_damaged_one_keeps_its_row() {
     assert_eq!(table.rows()[1].name(Lang::En), "Result 2");
     assert_eq!(table.add(&text), Err(PasteError::NoNewLink));
     assert_eq!(table.add(&"x".repeat(TEXT_BYTES_MAX + 1)), Err(PasteError::TooLong));
-    assert_eq!(table.add(&"#1aaaaaaaaaaaaaaaa ".repeat(ROWS_MAX)), Err(PasteError::TooManyLinks));
+    let many: Vec<_> = (0..ROWS_MAX).map(|at| format!("#1aaaaaaaaaaaaaaaa{at}")).collect();
+    assert_eq!(table.add(&many.join(" ")), Err(PasteError::TooManyLinks));
     assert_eq!(table.rows().len(), 4);
 }
 
@@ -268,4 +269,56 @@ fn a_result_of_another_version_is_marked() {
 #[test]
 fn the_released_address_of_the_last_puzzle_opens_it() {
     assert_eq!(Puzzle::by_id("figure-8").unwrap().id, "three-elections");
+}
+
+#[test]
+fn links_that_are_wrapped_at_any_width_are_solved() {
+    let links = ["Ada", "Bo"].map(|name| link(&Attempt { name: name.into(), ..solved(first()) }));
+    for (width, quote) in (60..=80).flat_map(|width| [(width, ""), (width, "> ")]) {
+        let text =
+            [&format!("{}{}", "Here it is: ".repeat(width % 5), links[0]), &links[1], "Thanks"];
+        let lines = text.iter().flat_map(|line| line.as_bytes().chunks(width));
+        let lines: Vec<_> =
+            lines.map(|line| format!("{quote}{}", String::from_utf8_lossy(line))).collect();
+        let table = checked(&lines.join("\r\n"));
+        let statuses: Vec<_> = table.rows().iter().map(|row| row.status()).collect();
+        assert_eq!(statuses, [ResultStatus::Solved; 2], "{lines:#?}");
+    }
+}
+
+#[test]
+fn a_link_that_a_text_repeats_is_one_result() {
+    let whole = link(&solved(first()));
+    let table = checked(&format!("<a href=\"{whole}\">{whole}</a>\n> {whole}"));
+    assert_eq!(table.rows().iter().map(|row| row.same_as).collect::<Vec<_>>(), [None]);
+}
+
+#[test]
+fn cleared_results_come_back_before_later_ones() {
+    let links = ["Ada", "Bo"].map(|name| link(&Attempt { name: name.into(), ..solved(first()) }));
+    let mut table = checked(&links[0]);
+    let cleared = table.clear();
+    table.add(&format!("{} {}", links[1], links[0])).unwrap();
+    table.put_back(cleared);
+    table.check(|| true);
+    assert_eq!(
+        table.rows().iter().map(|row| row.name(Lang::En)).collect::<Vec<_>>(),
+        ["Ada", "Bo"]
+    );
+}
+
+#[test]
+fn a_link_that_the_teacher_could_not_read_is_not_made() {
+    let slow = |end_us| Attempt { end_us, ..solved(first()) }.to_link().map(drop);
+    assert_eq!([END_US_MAX, END_US_MAX + 1].map(slow), [Ok(()), Err(ResultError::TooLong)]);
+}
+
+#[test]
+fn only_the_same_moves_under_the_same_name_are_the_own_attempt() {
+    let own = Attempt { name: "Ada".into(), ..solved(first()) };
+    let merged = |linked| own.clone().merged_with(&linked);
+    let older = Attempt { name: "Ad".into(), guesses: Vec::new(), ..own.clone() };
+    assert_eq!(merged(older), Some(own.clone()));
+    assert_eq!(merged(Attempt { name: "Bo".into(), ..own.clone() }), None);
+    assert_eq!(merged(own.clone().restarted()), None);
 }

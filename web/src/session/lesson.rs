@@ -6,6 +6,12 @@ use raft_sim::timeline::TimelineError;
 use super::Session;
 use super::notices::NoticeKind;
 use crate::lessons::{LESSON_STEP, Lesson, LessonAction, LessonPlayer, renewed};
+use crate::platform::gallery_file;
+use crate::platform::kept::Kept;
+
+/// The key in sessionStorage. The value is the JSON of a link to the beat from which the reader
+/// explores. The address holds only the explored run.
+const EXPLORED: &str = "raft-playground-explored-lesson";
 
 impl Session {
     /// Starts the lesson of a link where the link says, or ends the current lesson if the link has
@@ -54,6 +60,8 @@ impl Session {
     }
 
     pub(super) fn continue_lesson(&self, what: LessonAction) -> Result<(), TimelineError> {
+        self.keep_capture();
+        self.forget_picture();
         let mut lesson = self.lesson.borrow_mut();
         let Some(player) = lesson.as_mut() else { return Ok(()) };
         let run = player.run_changes();
@@ -66,6 +74,7 @@ impl Session {
         // Release the borrow first. `forget_run` calls the callbacks of pending requests, and they
         // may read the lesson.
         drop(lesson);
+        self.keep_explored_lesson();
         if is_other_run {
             self.detach_shown_run();
             self.forget_run();
@@ -77,6 +86,33 @@ impl Session {
         // The step starts even if one of its commands has failed.
         self.revision.set(self.revision.get() + 1);
         went.map(drop)
+    }
+
+    pub(super) fn keep_explored_lesson(&self) {
+        // A frame shares its sessionStorage with the page around it.
+        if self.embedded {
+            return;
+        }
+        match self.read_lesson(LessonPlayer::explored_beat).flatten() {
+            Some(beat) if !self.shows_draft() => {
+                _ = Kept::ForThisTab.set(EXPLORED, &beat.to_json())
+            }
+            _ => Kept::ForThisTab.remove(EXPLORED),
+        }
+    }
+
+    /// After a reload, brings back the way from the explored run to its lesson.
+    pub(super) async fn resume_exploring(&self, explored: &SharedRun) {
+        let is_plain_run = self.read_lesson(|_| ()).is_none() && self.puzzle().is_none();
+        let kept = Kept::ForThisTab.get(EXPLORED).filter(|_| is_plain_run && !self.embedded);
+        let Some(beat) = kept.and_then(|json| SharedRun::from_json(&json).ok()) else { return };
+        if Lesson::of_link(&beat).is_some() && !gallery_file::load().await {
+            return;
+        }
+        if let Some(player) = LessonPlayer::exploring(&beat, &explored.scenario) {
+            self.remove_notices_about_run();
+            self.lesson.replace(Some(player));
+        }
     }
 
     /// Lets the lesson see the simulation. A reader who has done a task in the playground comes

@@ -6,7 +6,7 @@ use super::recordings::RecordingNotice;
 use super::run_origin::OtherVersionRun;
 use crate::i18n::Lang;
 use crate::model::simulation::LoadError;
-use crate::puzzles::{MOVES_MAX, ResultError};
+use crate::puzzles::{MINUTES_MAX, MOVES_MAX, ResultError};
 use crate::storage::{ClusterListError, DiskLost, OpenError, Warning};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -92,7 +92,7 @@ impl NoticeKind {
             Self::CodeNotLoaded => lang.code_not_loaded().into(),
             Self::NoPuzzle(id) => lang.link_refused(lang.no_puzzle(id)),
             Self::ResultRefused(why) => lang.link_refused(lang.reason(why)),
-            Self::NotInPuzzle => lang.not_in_puzzle(MOVES_MAX),
+            Self::NotInPuzzle => lang.not_in_puzzle(MOVES_MAX, MINUTES_MAX),
             Self::PreviousClusterKept => lang.previous_cluster_kept().into(),
             Self::Warning(warning) => warning.text(lang),
             Self::Opening => lang.still_opening().into(),

@@ -109,10 +109,14 @@ impl Session {
 
     /// Handles events at once, regardless of the speed. Returns their number.
     pub(crate) fn step(&self, events: u64) -> u64 {
-        if self.is_observing() {
+        if self.is_observing() || self.is_puzzle_time_up() {
             return 0;
         }
         let handled = self.simulation.borrow_mut().step(events);
+        self.limit_puzzle_time();
+        if self.read(|now| now.world().violation().is_some()) {
+            self.keep_attempt(false);
+        }
         self.save();
         self.mark_changed();
         handled

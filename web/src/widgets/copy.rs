@@ -4,7 +4,8 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::i18n::Lang;
-use crate::platform::clipboard;
+use crate::platform::{clipboard, url};
+use crate::ui::PanelProps;
 
 /// Copies `text` to the clipboard, and puts a confirmation into `status`. If the browser refuses,
 /// `status` gets a text area instead, from which the user can copy the text by hand.
@@ -22,4 +23,17 @@ pub(crate) fn copy(text: String, lang: Lang, status: UseStateHandle<Html>) {
             }
         });
     });
+}
+
+/// A handler that copies the link to the open puzzle's attempt, as it is at the click.
+pub(crate) fn copy_result(
+    panel: &PanelProps,
+    status: &UseStateHandle<Html>,
+) -> Callback<MouseEvent> {
+    let (session, lang, status) = (panel.session.clone(), panel.lang, status.clone());
+    Callback::from(move |_| match session.attempt().map(|attempt| attempt.to_link()) {
+        Some(Ok(link)) => copy(format!("{}#{link}", url::page()), lang, status.clone()),
+        Some(Err(error)) => status.set(lang.reason(&error).into()),
+        None => {}
+    })
 }

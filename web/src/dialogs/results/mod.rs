@@ -13,9 +13,7 @@ use super::DialogProps;
 use crate::i18n::Lang;
 use crate::platform::files;
 use crate::puzzles::csv::csv;
-use crate::puzzles::results::{
-    PasteError, ROWS_MAX, ResultRow, ResultStatus, ResultTable, TEXT_BYTES_MAX,
-};
+use crate::puzzles::results::{PasteError, ROWS_MAX, ResultRow, ResultStatus, TEXT_BYTES_MAX};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
@@ -46,7 +44,7 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
     };
     let clear = {
         let session = Rc::clone(&panel.session);
-        Callback::from(move |_: MouseEvent| session.edit_results(ResultTable::clear))
+        Callback::from(move |_: MouseEvent| session.clear_results())
     };
     let is_busy = rows.iter().any(|row| row.status() == ResultStatus::Replaying);
     html! {
@@ -108,7 +106,11 @@ fn paste_box(problem: &UseStateHandle<String>, panel: &PanelProps) -> Html {
         files::listed(event.data_transfer().and_then(|data| data.files()))
     });
     let onchange = read.reform(|event: Event| {
-        files::listed(event.target_dyn_into::<HtmlInputElement>().and_then(|input| input.files()))
+        let input: HtmlInputElement = event.target_unchecked_into();
+        let chosen = files::listed(input.files());
+        // Otherwise the browser reports no change when the same file is chosen again.
+        input.set_value("");
+        chosen
     });
     html! {
         <>

@@ -16,7 +16,7 @@ use yew::prelude::*;
 use self::files::{Unopened, frame_yielder, opened, text_of, trace};
 pub(super) use self::logs::ShareLogs;
 use self::logs::picture;
-use self::puzzle::ShareAttempt;
+pub(super) use self::puzzle::ShareAttempt;
 pub(super) use self::recording::share_recording;
 use super::DialogProps;
 use crate::i18n::{Lang, format_ms};
@@ -27,7 +27,6 @@ use crate::platform::url;
 use crate::session::{PLAY, RecordingAction, Session, SessionAction};
 use crate::ui::{PanelProps, UiAction, ViewSettings};
 use crate::widgets::copy::copy;
-use crate::widgets::deferred::Deferred;
 use crate::widgets::icon::{Icon, icon};
 
 /// If the user asks for it, a link starts this many seconds of playback before the current moment.
@@ -41,15 +40,6 @@ pub(super) struct ShareProps {
 
 #[component]
 pub(super) fn Share(props: &ShareProps) -> Html {
-    let panel = &props.dialog.panel;
-    if let Some(puzzle) = panel.session.puzzle() {
-        return html! { <Deferred<ShareAttempt> panel={panel.clone()} id={puzzle.id} /> };
-    }
-    html! { <Deferred<ShareRun> dialog={props.dialog.clone()} view_settings={props.view_settings.clone()} /> }
-}
-
-#[component]
-fn ShareRun(props: &ShareProps) -> Html {
     let panel = &props.dialog.panel;
     let lang = panel.lang;
     let said = use_state(Html::default);

@@ -3,26 +3,23 @@
 use raft_sim::{SharedRun, from_json};
 
 use super::LessonDraft;
-use crate::platform::kept::Kept;
+use crate::platform::kept::KeptWork;
 
 /// The key in localStorage. The value is the JSON of a lesson's file, which need not be valid yet.
 const DRAFT: &str = "raft-playground-draft";
 
 impl LessonDraft {
-    /// The draft of an earlier visit.
-    pub(crate) fn kept() -> Option<Self> {
-        Self::from_json(&Kept::ForAllTabs.get(DRAFT)?)
+    pub(crate) fn storage() -> KeptWork {
+        KeptWork::open(DRAFT)
     }
 
-    /// Returns false if the browser refuses, or if the draft is past a limit of the format. The
-    /// version that was kept last then stays.
-    pub(crate) fn keep(&self) -> bool {
-        let json = self.shared().to_json();
-        Self::from_json(&json).is_some() && Kept::ForAllTabs.set(DRAFT, &json)
+    pub(crate) fn stored_in(storage: &KeptWork) -> Option<Self> {
+        Self::from_json(storage.text()?)
     }
 
-    pub(crate) fn forget_kept() {
-        Kept::ForAllTabs.remove(DRAFT);
+    /// None if the draft is past a limit of the format, and could not be read back.
+    pub(crate) fn to_json(&self) -> Option<String> {
+        Some(self.shared().to_json()).filter(|json| Self::from_json(json).is_some())
     }
 
     /// Reads a draft without validating it, because an unfinished one may lack its title.

@@ -8,21 +8,25 @@
 //! | `mod.rs` | the steps, and where they begin |
 //! | `texts.rs` | all texts in all languages, and the answers of a question |
 //! | `capture.rs` | commands that the user gives on the picture |
+//! | `loss.rs` | what an edit has removed |
 //! | `kept.rs` | keeps the draft in the browser |
 
 mod capture;
 mod kept;
+mod loss;
 mod texts;
 
 use std::collections::BTreeMap;
 
-use raft_sim::sharing::lesson::{Highlight, Lesson as LessonContent, Step};
-use raft_sim::{Moment, Scenario, SharedRun};
+use raft_sim::sharing::lesson::{Check, Highlight, Lesson as LessonContent, Step};
+use raft_sim::{Moment, Scenario, ScenarioError, SharedRun};
 
 pub(crate) use self::capture::{Capture, CaptureTarget};
+pub(crate) use self::loss::{DraftLoss, StepPart, has_task};
 pub(crate) use self::texts::{LessonText, labs_of_text, text_of_labs};
 use super::inside::InsideSteps;
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};
+use crate::model::first_run::first_run;
 use crate::model::simulation::Simulation;
 
 /// The event count of a `Moment` that is defined only by its time. It is large enough to include
@@ -40,8 +44,9 @@ pub(crate) struct LessonDraft {
     /// The step that the editor shows.
     shown: usize,
     capture: Option<Capture>,
-    /// The run and the moment that the page showed when the editor last looked at them or set them.
-    /// `add_step` compares them with the present ones, to see whether the user has changed the run.
+    /// The run and the moment at which the editor has left the picture. `add_step` compares them with
+    /// the present ones, to see whether the author has changed the run. None once the picture shows
+    /// something else, such as the user's own run or a preview.
     seen: Option<(Scenario, Moment)>,
 }
 
@@ -72,6 +77,11 @@ impl LessonDraft {
     /// Copies a lesson and adds this version, because a link that names none counts as 0.1.0.
     pub(crate) fn copy_of(lesson: SharedRun) -> Self {
         Self::of(lesson.signed_without_digest())
+    }
+
+    /// Returns true if both would give the same file.
+    pub(crate) fn is_same_lesson(&self, other: &Self) -> bool {
+        (&self.run, &self.content, &self.inside) == (&other.run, &other.content, &other.inside)
     }
 
     /// The lesson with its run, ready to be shared.
@@ -146,6 +156,10 @@ impl LessonDraft {
     /// as a change by the user.
     pub(crate) fn note_picture(&mut self, simulation: &Simulation) {
         self.seen = place(&run_so_far(simulation));
+    }
+
+    pub(crate) fn forget_picture(&mut self) {
+        self.seen = None;
     }
 
     /// Makes step `at` begin at the run and moment that the picture shows.
@@ -255,6 +269,16 @@ impl LessonDraft {
         };
         self.content.steps = steps.into_iter().map(with_own_run).collect();
     }
+}
+
+/// A cluster that holds nothing of the user's, and has just elected its first leader.
+pub(crate) fn fresh_cluster() -> Result<Simulation, ScenarioError> {
+    let mut scenario = first_run();
+    scenario.settings.write_every_us = 0;
+    let mut simulation = Simulation::new(&scenario, false)?;
+    let is_settled = Check::All { of: vec![Check::Leader, Check::Agree] };
+    while !is_settled.holds(simulation.world()) && simulation.step(1) > 0 {}
+    Ok(simulation)
 }
 
 /// Time is paused in a new step, so that its text stays true.

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use raft_sim::sharing::lesson::{Question, QuestionTexts};
-use raft_sim::sorting;
 
 use super::LessonDraft;
 use crate::i18n::Lang;
@@ -244,6 +243,53 @@ impl LessonDraft {
         languages
     }
 
+    /// Makes the texts in `lang` the author's own, and removes all translations.
+    pub(crate) fn keep_only(&mut self, lang: Lang) {
+        let code = Some(lang.code());
+        for which in self.all_texts() {
+            let text = self.text(which, code).to_owned();
+            if !text.is_empty() {
+                self.write_own(which, text);
+            }
+        }
+        self.content.translations.clear();
+        for step in &mut self.content.steps {
+            step.words = step.words_in(lang.code()).to_vec();
+            step.translations.clear();
+            step.question.iter_mut().for_each(|asked| asked.translations.clear());
+        }
+    }
+
+    pub(crate) fn is_translated(&self) -> bool {
+        let mut steps = self.content.steps.iter();
+        !self.content.translations.is_empty()
+            || steps.any(|step| {
+                !step.translations.is_empty()
+                    || step.question.as_ref().is_some_and(|asked| !asked.translations.is_empty())
+            })
+    }
+
+    /// The first text that a lesson needs, and that is still empty.
+    pub(crate) fn missing_text(&self) -> Option<LessonText> {
+        use LessonText::{Answer, Question, Reveal, Step, Title};
+        self.all_texts().into_iter().find(|which| {
+            matches!(which, Title | Step(_) | Reveal(_) | Question(_) | Answer(..))
+                && self.find(*which, None) == Some("")
+        })
+    }
+
+    fn all_texts(&self) -> Vec<LessonText> {
+        use LessonText::{Act, Answer, Chapter, Question, Reason, Reveal, Step, Task};
+        let mut texts = vec![LessonText::Title, LessonText::Summary];
+        for (at, step) in self.content.steps.iter().enumerate() {
+            texts.extend([Step(at), Task(at), Chapter(at), Question(at), Act(at), Reveal(at)]);
+            for answer in 0..step.question.as_ref().map_or(0, |asked| asked.answers.len()) {
+                texts.extend([Answer(at, answer), Reason(at, answer)]);
+            }
+        }
+        texts
+    }
+
     /// Guesses the author's language from the first text, because the format does not store it.
     /// Returns `None` if no text is written yet.
     fn own_language(&self) -> Option<Lang> {
@@ -302,12 +348,20 @@ pub(crate) fn text_of_labs(labs: &BTreeMap<String, String>) -> String {
     parts.join("; ")
 }
 
-/// Parses the output of [`text_of_labs`]. Ignores items without a colon.
+/// Parses the output of [`text_of_labs`]. Without a colon, the first of several words is the course.
 pub(crate) fn labs_of_text(text: &str) -> BTreeMap<String, String> {
-    let pair = |pair: &str| {
-        let (course, part) = pair.split_once([':', '：'])?;
-        let (course, part) = (course.trim(), part.trim());
-        (!course.is_empty() && !part.is_empty()).then(|| (course.into(), part.into()))
-    };
-    sorting::inserted(text.split([';', '；']).filter_map(pair))
+    const COLONS: [char; 2] = [':', '：'];
+    let mut labs = BTreeMap::<String, String>::new();
+    for item in text.split([';', '；']) {
+        let item = item.trim_matches(|sign: char| sign.is_whitespace() || COLONS.contains(&sign));
+        let by_space = || item.split_once(' ').filter(|(first, _)| !first.ends_with(','));
+        // The format needs the name of a course.
+        let (course, part) = item.split_once(COLONS).or_else(by_space).unwrap_or(("Lab", item));
+        if !part.is_empty() {
+            let parts = labs.entry(course.trim().into()).or_default();
+            parts.push_str(if parts.is_empty() { "" } else { ", " });
+            parts.push_str(part.trim());
+        }
+    }
+    labs
 }

@@ -49,6 +49,10 @@ impl LessonPlayer {
             LessonAction::Explore => self.explore(simulation),
             LessonAction::Return => {
                 self.explores = false;
+                if self.can_replay && self.now().began.is_none() {
+                    // The page was reloaded meanwhile, so the beat has to be played again.
+                    self.come_back(self.at, simulation)?;
+                }
                 self.set_speed(simulation);
                 // What the reader has done for a task stays. Anything else would belie the text.
                 if self.check().is_none() {

@@ -164,18 +164,41 @@ impl LessonPlayer {
             // The run has left the lesson's path, so the number of a beat cannot describe it.
             return simulation.shared(view);
         }
+        if self.can_replay {
+            return self.link_to_beat(view);
+        }
         if self.gallery.is_none() {
             self.inside.write_to(&mut view);
         }
-        if self.can_replay {
-            view.insert(LESSON_BEAT.into(), self.at.to_string());
-            view.extend(self.gallery.map(|lesson| (LESSON_ID.into(), lesson.id.into())));
-            let (scenario, moment) = self.first_run.clone();
-            let scene = self.gallery.is_none().then(|| (*self.content).clone());
-            return SharedRun { scenario, moment, view, scene }.signed_without_digest();
-        }
         view.insert(LESSON_STEP.into(), self.position(simulation));
         SharedRun { scene: Some(self.shared_content()), ..simulation.shared(view) }
+    }
+
+    fn link_to_beat(&self, mut view: BTreeMap<String, String>) -> SharedRun {
+        match self.gallery {
+            Some(lesson) => _ = view.insert(LESSON_ID.into(), lesson.id.into()),
+            None => self.inside.write_to(&mut view),
+        }
+        view.insert(LESSON_BEAT.into(), self.at.to_string());
+        let (scenario, moment) = self.first_run.clone();
+        let scene = self.gallery.is_none().then(|| (*self.content).clone());
+        SharedRun { scenario, moment, view, scene }.signed_without_digest()
+    }
+
+    /// The link to the beat from which the reader explores, if [`link`](Self::link) leaves it out.
+    pub(crate) fn explored_beat(&self) -> Option<SharedRun> {
+        (self.can_replay && self.explores).then(|| self.link_to_beat(BTreeMap::new()))
+    }
+
+    /// A player whose reader explores from `beat`. None if `explored` is not that beat's cluster.
+    pub(crate) fn exploring(beat: &SharedRun, explored: &Scenario) -> Option<Self> {
+        let mut player = Self::of(beat)?;
+        player.at = beat.view.get(LESSON_BEAT)?.parse().ok()?;
+        (player.run, player.explores) = (player.run_of(player.at), true);
+        let mut runs = player.beats.get(..=player.at)?.iter().rev();
+        let run = runs.find_map(|beat| beat.play.scenario.as_deref());
+        let run = run.unwrap_or(&player.first_run.0);
+        ((run.seed, run.settings) == (explored.seed, explored.settings)).then_some(player)
     }
 
     /// Encodes the reader's position for a link.

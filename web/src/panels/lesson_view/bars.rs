@@ -74,7 +74,9 @@ fn write(panel: &PanelProps) -> Html {
     let on = panel.on.clone();
     let copy = Callback::from(move |_: MouseEvent| {
         if let Some(source) = session.read_lesson(LessonPlayer::source) {
-            session.write_from(source);
+            let is_built_in = session.read_lesson(LessonPlayer::lesson).flatten().is_some();
+            session
+                .write_from(source, (is_built_in || session.comes_from_what_if()).then_some(lang));
             on.emit(UiAction::Act(SessionAction::Draft(DraftAction::ShowStep(0))));
             on.emit(UiAction::Show(Tool::Editor));
         }

@@ -41,7 +41,6 @@ fn Lessons(panel: &PanelProps) -> Html {
     // Read the progress from the browser's storage once per run, and not in every frame.
     let finished = use_memo(panel.session.run_id(), |_| progress::finished());
     let chosen = use_state_eq(|| None::<&'static str>);
-    let asks = use_state_eq(|| None::<&'static str>);
     let is_listed = |lesson: &&Lesson| Group::LISTED.contains(&lesson.group);
     let first = || Lesson::all().find(is_listed);
     let shown = (*chosen)
@@ -82,23 +81,32 @@ fn Lessons(panel: &PanelProps) -> Html {
                 <div>{ for left.iter().map(group) }</div>
                 <div>{ for right.iter().map(group) }{ other_ways(panel) }</div>
             </div>
-            if let Some(lesson) = shown { { lens(lesson, (*picture).clone(), &asks, panel) } }
+            if let Some(lesson) = shown { { lens(lesson, (*picture).clone(), panel) } }
         </>
     }
 }
 
 fn other_ways(panel: &PanelProps) -> Html {
-    let (lang, session) = (panel.lang, Rc::clone(&panel.session));
+    let (lang, session) = (panel.lang, &panel.session);
     let label = if session.draft().is_some() { lang.go_on_writing() } else { lang.write_lesson() };
-    // A draft that began here would carry the puzzle's bug.
-    let can_write = session.draft().is_some() || session.puzzle().is_none();
-    let write = panel.on.reform(move |_: MouseEvent| {
-        session.begin_draft();
-        UiAction::Show(Tool::Editor)
-    });
+    // A puzzle's run would give its bug away, and a recording cannot be played on.
+    let offers_shown_run =
+        session.draft().is_none() && session.puzzle().is_none() && !session.shows_recording();
+    let write = |on_shown_run: bool| {
+        let (session, on) = (Rc::clone(session), panel.on.clone());
+        Callback::from(move |_: MouseEvent| {
+            if session.begin_draft(on_shown_run) {
+                on.emit(UiAction::Act(SessionAction::Draft(DraftAction::ShowStep(0))));
+            }
+            on.emit(UiAction::Show(Tool::Editor));
+        })
+    };
     html! {
         <>
-            if can_write { <button class="link" onclick={write}>{ label }</button> }
+            <button class="link" onclick={write(false)}>{ label }</button>
+            if offers_shown_run {
+                <button class="link" onclick={write(true)}>{ lang.write_on_this_run() }</button>
+            }
             <button class="link" onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Results)))}>{ lang.check_results() }</button>
             { back_to_mine(panel) }
         </>
@@ -108,7 +116,7 @@ fn other_ways(panel: &PanelProps) -> Html {
 #[component]
 fn Puzzles(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let is_solved = |puzzle| Attempt::kept(puzzle).is_some_and(|attempt| attempt.has_cause());
+    let is_solved = |puzzle| Attempt::kept(puzzle).has_cause();
     let solved =
         use_memo(panel.session.run_id(), |_| Puzzle::all().map(is_solved).collect::<Vec<_>>());
     let row = |(puzzle, is_solved): (&'static Puzzle, &bool)| {
@@ -136,12 +144,7 @@ fn Puzzles(panel: &PanelProps) -> Html {
 }
 
 /// Shows the chosen lesson's summary and the controls that start it.
-fn lens(
-    lesson: &'static Lesson,
-    picture: Html,
-    asks: &UseStateHandle<Option<&'static str>>,
-    panel: &PanelProps,
-) -> Html {
+fn lens(lesson: &'static Lesson, picture: Html, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let labs: Vec<_> = lesson.labs().map(|(course, part)| format!("{course} {part}")).collect();
     let (paper, thesis) = lesson.source();
@@ -156,37 +159,22 @@ fn lens(
             </div>
             <div class="ways">
                 <button class="main" onclick={panel.does::<MouseEvent>(begin)}>{ lang.begin_lesson() }</button>
-                { write_from(lesson, asks, panel) }
+                { write_from(lesson, panel) }
             </div>
         </div>
     }
 }
 
-/// A button that starts a draft from a built-in lesson. If a draft exists, the button first asks
-/// for confirmation, because the new draft replaces it.
-fn write_from(
-    lesson: &'static Lesson,
-    asks: &UseStateHandle<Option<&'static str>>,
-    panel: &PanelProps,
-) -> Html {
+/// A button that starts a draft from a built-in lesson.
+fn write_from(lesson: &'static Lesson, panel: &PanelProps) -> Html {
     let (lang, session) = (panel.lang, Rc::clone(&panel.session));
-    let must_ask = session.draft().is_some() && **asks != Some(lesson.id);
-    let label = match **asks == Some(lesson.id) {
-        true => lang.replace_draft(),
-        false => lang.write_from_this(),
-    };
-    if must_ask {
-        let asks = asks.clone();
-        let onclick = Callback::from(move |_: MouseEvent| asks.set(Some(lesson.id)));
-        return html! { <button class="link" {onclick}>{ label }</button> };
-    }
     let on = panel.on.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
-        session.write_from(lesson.run().clone());
+        session.write_from(lesson.run().clone(), Some(lang));
         on.emit(UiAction::Act(SessionAction::Draft(DraftAction::ShowStep(0))));
         on.emit(UiAction::Show(Tool::Editor));
     });
-    html! { <button class="link" {onclick}>{ label }</button> }
+    html! { <button class="link" {onclick}>{ lang.write_from_this() }</button> }
 }
 
 /// A button that returns to the user's saved cluster. A lesson runs on a separate cluster.

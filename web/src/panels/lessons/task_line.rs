@@ -4,7 +4,7 @@
 use yew::prelude::*;
 
 use crate::lessons::{LessonAction, LessonPlayer};
-use crate::session::SessionAction;
+use crate::session::{DraftAction, SessionAction};
 use crate::ui::{PanelProps, Tool, UiAction, use_view};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -52,10 +52,15 @@ pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
         // replaced, Yew cannot insert a node before it.
         return html! { <aside class="task-line" hidden=true /> };
     };
+    let act = |what| panel.does::<MouseEvent>(UiAction::Act(SessionAction::Draft(what)));
     html! {
-        <aside class="task-line" aria-label={panel.lang.task_text()}>
+        <aside class={classes!("task-line", is_capturing.then_some("capturing"))} aria-label={panel.lang.task_text()}>
             if *is_capturing { <i class="record" /> }
             <span title={text.clone()}>{ text }</span>
+            if *is_capturing {
+                <button class="soft" onclick={act(DraftAction::KeepCapture)}>{ panel.lang.keep_recording() }</button>
+                <button class="quiet" onclick={act(DraftAction::DropCapture)}>{ panel.lang.drop_recording() }</button>
+            }
             <button class="link" onclick={panel.does::<MouseEvent>(back.clone())}>{ *label }</button>
         </aside>
     }

@@ -4,7 +4,7 @@ use raft_sim::{Command, Op};
 use yew::prelude::*;
 
 use super::does;
-use crate::puzzles::{Attempt, HINTS};
+use crate::puzzles::{Attempt, HINTS, MINUTES_MAX};
 use crate::session::{PuzzleAction, SessionAction};
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
@@ -19,6 +19,9 @@ pub(super) fn goal(attempt: &Attempt, panel: &PanelProps) -> Html {
     html! {
         <>
             <h3>{ &attempt.puzzle.texts(lang).goal }</h3>
+            if panel.session.is_puzzle_time_up() {
+                <p class="problem" role="status">{ lang.puzzle_time_is_up(MINUTES_MAX) }</p>
+            }
             if attempt.moves.is_empty() && !is_paused { <p class="hint">{ lang.how_to_play() }</p> }
             { requests(panel) }
             if is_paused { { next_events(panel) } }

@@ -9,6 +9,7 @@ use yew::prelude::*;
 use self::cause::Cause;
 use self::solved::Solved;
 use crate::i18n::capital;
+use crate::model::simulation::Simulation;
 use crate::model::violations::violation_of;
 use crate::puzzles::Attempt;
 use crate::session::{PuzzleAction, SessionAction};
@@ -20,6 +21,10 @@ use crate::widgets::tool_frame::ToolFrame;
 #[component]
 pub(crate) fn PuzzlePanel(panel: &PanelProps) -> Html {
     let (lang, session) = (panel.lang, &panel.session);
+    // Each return to the first stage opens another run or branch.
+    let solution = use_memo((session.run_id(), session.read(Simulation::history_id)), |_| {
+        Some(Attempt::kept_solution(session.puzzle()?)?.gestures().len())
+    });
     let Some(attempt) = session.attempt() else { return Html::default() };
     let is_broken = session.read_own_run(|own| own.timeline().head_world().violation().is_some());
     let stages_done = usize::from(is_broken) + usize::from(is_broken && attempt.has_cause());
@@ -45,9 +50,32 @@ pub(crate) fn PuzzlePanel(panel: &PanelProps) -> Html {
     };
     html! {
         <ToolFrame panel={panel.clone()} title={attempt.puzzle.texts(lang).title.clone()} {aside}>
-            <div class="puzzle">{ content }</div>
+            <div class="puzzle">{ own_work(&attempt, *solution, stages_done == 2, panel) }{ content }</div>
         </ToolFrame>
     }
+}
+
+/// The way to the reader's own attempt or solution, if another one is shown. `solution` is its
+/// number of moves.
+fn own_work(
+    attempt: &Attempt,
+    solution: Option<usize>,
+    is_solved: bool,
+    panel: &PanelProps,
+) -> Html {
+    let lang = panel.lang;
+    let (text, label, what) = match solution {
+        _ if panel.session.is_attempt_from_link() => (
+            lang.attempt_from_link().into(),
+            lang.open_own_attempt(),
+            PuzzleAction::Start(attempt.puzzle),
+        ),
+        Some(moves) if !is_solved => {
+            (lang.solved_in(moves), lang.open_solution(), PuzzleAction::OpenSolution)
+        }
+        _ => return Html::default(),
+    };
+    html! { <p class="hint own-work">{ text }{ " " }<button class="link" onclick={does(what, panel)}>{ label }</button></p> }
 }
 
 #[derive(Clone, Properties, PartialEq)]

@@ -1,13 +1,10 @@
 //! The end of a puzzle: the cause, and the link to hand in.
 
-use std::collections::BTreeMap;
-
 use yew::prelude::*;
 
 use super::{StageProps, does, facts};
-use crate::platform::url;
 use crate::session::PuzzleAction;
-use crate::widgets::copy::copy;
+use crate::widgets::copy::copy_result;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::name_field::name_field;
 
@@ -16,13 +13,7 @@ pub(super) fn Solved(props: &StageProps) -> Html {
     let StageProps { panel, attempt } = props;
     let (lang, puzzle) = (panel.lang, attempt.puzzle);
     let status = use_state(Html::default);
-    let hand_in = {
-        let (attempt, status) = (attempt.clone(), status.clone());
-        Callback::from(move |_: MouseEvent| match attempt.link(BTreeMap::new()).to_link() {
-            Ok(link) => copy(format!("{}#{link}", url::page()), lang, status.clone()),
-            Err(error) => status.set(lang.reason(&error).into()),
-        })
-    };
+    let hand_in = copy_result(panel, &status);
     html! {
         <div class="solved">
             <h3>{ lang.solved_in(attempt.gestures().len()) }</h3>

@@ -20,7 +20,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 
 pub(crate) use self::notice::RecordingNotice;
-use self::plain_log::PlainLog;
+use self::plain_log::{PatternStorage, PlainLog};
 use super::{NoticeKind, Session};
 use crate::model::simulation::Simulation;
 use crate::storage::StoredRecording;
@@ -83,6 +83,7 @@ pub(super) struct Recordings {
     /// recording to its end.
     open_at: Cell<Option<Moment>>,
     log: RefCell<PlainLog>,
+    patterns: PatternStorage,
 }
 
 impl Recordings {

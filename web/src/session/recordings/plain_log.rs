@@ -1,5 +1,6 @@
 //! The plain log that the user has opened, and its patterns.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use raft_sim::internal::{is_proposal_comment, propose_patterns};
@@ -7,7 +8,8 @@ use raft_sim::log_import::{LineMeaning, Patterns};
 
 use super::Session;
 use super::files::{TextFile, borrowed};
-use crate::platform::kept::Kept;
+use crate::i18n::Lang;
+use crate::platform::kept::{ChangedElsewhere, KeptWork};
 
 /// The key of the patterns in localStorage.
 const PATTERNS: &str = "raft-playground-patterns";
@@ -24,23 +26,62 @@ pub(crate) struct PlainLog {
     pub(crate) is_proposal: bool,
 }
 
+pub(super) struct PatternStorage(RefCell<KeptWork>);
+
+impl Default for PatternStorage {
+    fn default() -> Self {
+        Self(RefCell::new(KeptWork::open(PATTERNS)))
+    }
+}
+
 impl Session {
     pub(crate) fn plain_log(&self) -> PlainLog {
         let mut log = self.recordings.log.borrow_mut();
         if log.patterns.is_none() {
-            log.patterns = saved_patterns();
+            log.patterns = self.saved_patterns();
         }
         log.clone()
     }
 
     pub(crate) fn set_patterns(&self, patterns: String) {
+        self.ask_to_keep_storage();
         // If saving fails, the patterns stay until the tab closes. The user can still save them as
         // a file.
-        Kept::ForAllTabs.set(PATTERNS, &patterns);
+        let changed = self.recordings.patterns.0.borrow_mut().write(Some(patterns.clone()));
         let mut log = self.recordings.log.borrow_mut();
         (log.patterns, log.is_proposal) = (Some(patterns), false);
         drop(log);
+        if let Some(changed) = changed {
+            self.take_stored_patterns(changed);
+        }
         self.mark_changed();
+    }
+
+    /// Takes the patterns that another tab has stored, if there are new ones.
+    pub(in crate::session) fn follow_patterns(&self) {
+        let Some(changed) = self.recordings.patterns.0.borrow_mut().follow() else { return };
+        self.take_stored_patterns(changed);
+        self.mark_changed();
+    }
+
+    fn take_stored_patterns(&self, changed: ChangedElsewhere) {
+        let stored = self.saved_patterns().unwrap_or_default();
+        let mut log = self.recordings.log.borrow_mut();
+        let own = log.patterns.take().unwrap_or_default();
+        if log.is_proposal {
+            log.patterns = Some(with_comments(own, &stored));
+            return;
+        }
+        log.patterns = Some(stored);
+        if changed.needs_undo {
+            self.offer_undo(Lang::patterns_changed_in_other_tab, |session| {
+                session.load_patterns(own)
+            });
+        }
+    }
+
+    fn saved_patterns(&self) -> Option<String> {
+        self.recordings.patterns.0.borrow().text().map(Into::into)
     }
 
     pub(super) fn load_patterns(&self, text: String) {
@@ -73,8 +114,9 @@ impl Session {
 
     /// The patterns that the user has written or loaded.
     fn own_patterns(&self) -> String {
+        self.follow_patterns();
         let PlainLog { patterns, is_proposal, .. } = self.plain_log();
-        if is_proposal { saved_patterns() } else { patterns }.unwrap_or_default()
+        if is_proposal { self.saved_patterns() } else { patterns }.unwrap_or_default()
     }
 }
 
@@ -87,8 +129,4 @@ fn with_comments(mut text: String, earlier: &str) -> String {
         }
     }
     text
-}
-
-fn saved_patterns() -> Option<String> {
-    Kept::ForAllTabs.get(PATTERNS)
 }

@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::form::{LessonForm, select};
 use crate::lessons::draft::{LessonText, labs_of_text, text_of_labs};
 use crate::widgets::number_input::number_field;
+use crate::widgets::parsed_field::ParsedField;
 
 /// The initial speed when the author chooses a fixed speed, in virtual milliseconds per real
 /// second.
@@ -20,11 +21,7 @@ pub(super) fn about(form: &LessonForm) -> Html {
         return summary;
     }
     let content = form.draft.content();
-    // Parse on `change` and not on each key press, because incomplete text would be reformatted.
-    let labs = form.edit(|draft, event: Event| {
-        let input = event.target_dyn_into::<web_sys::HtmlInputElement>();
-        draft.content_mut().labs = labs_of_text(&input.map_or(String::new(), |it| it.value()));
-    });
+    let labs = form.typing(|draft, text: String| draft.content_mut().labs = labs_of_text(&text));
     html! {
         <details>
             <summary>{ lang.about_lesson() }</summary>
@@ -32,8 +29,8 @@ pub(super) fn about(form: &LessonForm) -> Html {
             <div class="pair">
                 <label>
                     <span>{ lang.lesson_labs() }</span>
-                    <input
-                        value={text_of_labs(&content.labs)} onchange={labs}
+                    <ParsedField
+                        value={text_of_labs(&content.labs)} on_input={labs}
                         placeholder="6.5840: 3B, 3C; TinyKV: 2AA"
                     />
                 </label>

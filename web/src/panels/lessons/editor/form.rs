@@ -32,6 +32,17 @@ impl LessonForm {
         Callback::from(move |event: E| session.edit_draft(|draft| change(draft, event)))
     }
 
+    /// A handler for typed text. The author may type while a capture goes on.
+    pub(super) fn typing<E: 'static>(
+        &self,
+        change: impl Fn(&mut LessonDraft, E) + 'static,
+    ) -> Callback<E> {
+        let session = Rc::clone(&self.panel.session);
+        Callback::from(move |event: E| {
+            session.edit_draft_during_capture(|draft| change(draft, event));
+        })
+    }
+
     pub(super) fn button(
         &self,
         label: impl Into<AttrValue>,
@@ -86,7 +97,7 @@ impl LessonForm {
         let language = self.language.clone();
         let value = self.draft.text(which, language.as_deref()).to_owned();
         let hint = if language.is_some() { self.draft.text(which, None).into() } else { hint };
-        let oninput = self.edit(move |draft, event: InputEvent| {
+        let oninput = self.typing(move |draft, event: InputEvent| {
             draft.write(which, language.as_deref(), typed(&event));
         });
         (value, hint, oninput)

@@ -2,9 +2,11 @@
 
 use std::rc::Rc;
 
+use raft_sim::{LinkError, SharedRun};
 use yew::prelude::*;
 
 use super::form::LessonForm;
+use crate::lessons::draft::LessonText;
 use crate::platform::{files, url};
 use crate::session::SessionAction;
 use crate::ui::UiAction;
@@ -16,12 +18,12 @@ pub(super) fn hand_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html 
     let close = form.panel.does::<MouseEvent>(UiAction::CloseTool);
     let throw = {
         let session = Rc::clone(session);
-        Callback::from(move |_: MouseEvent| session.throw_draft())
+        Callback::from(move |_: MouseEvent| session.discard_draft())
     };
     html! {
         <>
             { ways_on(form, status) }
-            if session.is_draft_kept() {
+            if session.is_draft_saved() {
                 <p class="hint">{ lang.draft_kept() }</p>
             } else {
                 <p class="problem" role="alert">{ lang.draft_not_kept() }</p>
@@ -36,32 +38,32 @@ pub(super) fn hand_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html 
 
 fn ways_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
     let lang = form.lang();
-    let shared = form.draft.shared();
-    if let Err(error) = shared.validate() {
-        let why = lang.reason(&error);
+    if let Some(why) = refusal(form) {
         return html! { <p class="problem" role="status">{ lang.lesson_refused(&why) }</p> };
     }
-    let shared = Rc::new(shared);
-    let attempt = form
-        .panel
-        .does::<MouseEvent>(UiAction::Act(SessionAction::Open(Box::new((*shared).clone()))));
-    let link = {
-        let (shared, status) = (Rc::clone(&shared), status.clone());
-        Callback::from(move |_: MouseEvent| match shared.to_link() {
-            Ok(link) => copy(format!("{}#{link}", url::page()), lang, status.clone()),
-            Err(_) => status.set(lang.lesson_too_long().into()),
+    let attempt = {
+        let on = form.panel.on.clone();
+        with_lesson(form, status, move |shared, _| {
+            shared.validate()?;
+            on.emit(UiAction::Act(SessionAction::Open(Box::new(shared))));
+            Ok(())
         })
     };
-    let save = {
-        let status = status.clone();
-        Callback::from(move |_: MouseEvent| {
-            let name = format!("raft-lesson-{}.json", shared.scenario.seed);
-            match shared.to_file() {
-                Ok(json) => drop(files::save(&name, "application/json", &json)),
-                Err(error) => status.set(lang.reason(&error).into()),
-            }
-        })
-    };
+    let link = with_lesson(form, status, move |shared, status| {
+        match shared.to_link() {
+            Err(LinkError::TooLong { .. }) => status.set(lang.lesson_too_long().into()),
+            link => copy(format!("{}#{}", url::page(), link?), lang, status.clone()),
+        }
+        Ok(())
+    });
+    let save = with_lesson(form, status, move |shared, status| {
+        let name = format!("raft-lesson-{}.json", shared.scenario.seed);
+        match shared.to_file() {
+            Err(LinkError::TooLong { .. }) => status.set(lang.lesson_too_large().into()),
+            json => _ = files::save(&name, "application/json", &json?),
+        }
+        Ok(())
+    });
     html! {
         <>
             <div class="acts">
@@ -72,4 +74,32 @@ fn ways_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
             <p role="status">{ (**status).clone() }</p>
         </>
     }
+}
+
+/// A handler that gives `work` the lesson as it is at the click.
+fn with_lesson(
+    form: &LessonForm,
+    status: &UseStateHandle<Html>,
+    work: impl Fn(SharedRun, &UseStateHandle<Html>) -> Result<(), LinkError> + 'static,
+) -> Callback<MouseEvent> {
+    let (session, status, lang) = (Rc::clone(&form.panel.session), status.clone(), form.lang());
+    Callback::from(move |_| {
+        status.set(Html::default());
+        if let Some(Err(error)) = session.current_draft().map(|it| work(it.shared(), &status)) {
+            status.set(lang.reason(&error).into());
+        }
+    })
+}
+
+/// Why the draft is not a valid lesson. An empty field is named by its label and its step.
+fn refusal(form: &LessonForm) -> Option<String> {
+    let lang = form.lang();
+    let (at, label) = match form.draft.missing_text() {
+        Some(LessonText::Step(at)) => return Some(lang.step_without_text(at + 1)),
+        Some(LessonText::Reveal(at)) => (at, lang.reveal_text().into()),
+        Some(LessonText::Question(at)) => (at, lang.question_text().into()),
+        Some(LessonText::Answer(at, answer)) => (at, lang.answer_text(answer + 1)),
+        _ => return form.draft.shared().validate().err().map(|error| lang.reason(&error)),
+    };
+    Some(lang.empty_field_of_step(&label, at + 1))
 }

@@ -48,8 +48,10 @@ pub(crate) fn Editor(panel: &PanelProps) -> Html {
     let chosen = (*language).clone().filter(|code| languages.contains(code));
     let form = LessonForm { panel: panel.clone(), draft, language: chosen };
     let choose_language = {
-        let languages = languages.clone();
+        let (languages, session) = (languages.clone(), panel.session.clone());
         Callback::from(move |at: usize| {
+            // The form of a translation has no place for a capture.
+            session.current_draft();
             language.set(at.checked_sub(1).and_then(|at| languages.get(at).cloned()));
         })
     };
@@ -69,6 +71,9 @@ pub(crate) fn Editor(panel: &PanelProps) -> Html {
         <ToolFrame panel={panel.clone()} title={lang.write_lesson()} {aside}>
             <div class="lesson-editor">
                 { form.text(LessonText::Title, lang.lesson_title()) }
+                if form.language.is_none() && form.draft.is_translated() {
+                    <p class="hint">{ lang.draft_is_translated() }</p>
+                }
                 { about::about(&form) }
                 { step_numbers(&form) }
                 { step::step_form(at, &form) }

@@ -9,12 +9,13 @@ use super::form::{LessonForm, select};
 use super::{capture, inside, question, reveal, task};
 use crate::i18n::Ms;
 use crate::lessons::check_form::{self, highlight};
-use crate::lessons::draft::{CaptureTarget, LessonText};
+use crate::lessons::draft::{CaptureTarget, LessonText, fresh_cluster};
 use crate::session::DraftAction;
 use crate::session::SessionAction;
 use crate::ui::{Dialog, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::number_input::number_field;
+use crate::widgets::parsed_field::ParsedField;
 
 /// The initial play time when the author chooses that a step plays for a fixed time.
 const USUAL_PLAY_US: u64 = 500_000;
@@ -67,14 +68,11 @@ fn appearance(at: usize, step: &Step, form: &LessonForm) -> Html {
             step.picture = PICTURES.get(chosen).copied();
         }
     });
-    // Parse on `change` and not on each key press, because incomplete text would be reformatted.
     let language = form.language.clone();
-    let words = form.edit(move |draft, event: Event| {
-        let input = event.target_dyn_into::<web_sys::HtmlInputElement>();
-        draft.write_words(at, language.as_deref(), &input.map(|it| it.value()).unwrap_or_default());
-    });
+    let words =
+        form.typing(move |draft, text: String| draft.write_words(at, language.as_deref(), &text));
     let source = |label: &'static str, value: &str, field: fn(&mut Step) -> &mut String| {
-        let oninput = form.edit(move |draft, event: InputEvent| {
+        let oninput = form.typing(move |draft, event: InputEvent| {
             if let Some(step) = draft.step_mut(at) {
                 *field(step) = super::form::typed(&event);
             }
@@ -88,7 +86,7 @@ fn appearance(at: usize, step: &Step, form: &LessonForm) -> Html {
                 { form.text(LessonText::Chapter(at), lang.chapter_name()) }
                 <label>
                     <span>{ lang.bold_words() }</span>
-                    <input value={form.draft.words(at, form.language.as_deref())} onchange={words} />
+                    <ParsedField value={form.draft.words(at, form.language.as_deref())} on_input={words} />
                 </label>
             </div>
             if form.language.is_none() {
@@ -165,11 +163,21 @@ fn beginning(at: usize, step: &Step, form: &LessonForm) -> Html {
     let later = form.button(lang.go_on_now(), move |draft| {
         now.read(|simulation| draft.go_on_at(at, simulation));
     });
+    let afresh = {
+        let (session, show) = (session(), form.act(DraftAction::ShowStep(at)));
+        Callback::from(move |event: MouseEvent| {
+            if let Ok(fresh) = fresh_cluster() {
+                session.edit_draft(|draft| draft.begin_here(at, &fresh));
+                show.emit(event);
+            }
+        })
+    };
     html! {
         <details open={is_capturing}>
             <summary>{ sentence.join(comma) }</summary>
             <div class="acts">
                 { take }
+                <button class="soft" onclick={afresh}>{ lang.begin_on_fresh_cluster() }</button>
                 if at > 0 { { later } }
                 if at > 0 && moment.is_some() {
                     { form.button(lang.drop_moment(), move |draft| draft.go_on_from_last(at)) }

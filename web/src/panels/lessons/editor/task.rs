@@ -8,12 +8,12 @@ use yew::prelude::*;
 use super::form::LessonForm;
 use super::{capture, conditions};
 use crate::lessons::check_form::kinds;
-use crate::lessons::draft::{CaptureTarget, LessonText};
+use crate::lessons::draft::{CaptureTarget, LessonText, has_task};
 use crate::platform::window::focus_after_render;
 
 pub(super) fn task_form(at: usize, step: &Step, form: &LessonForm) -> Html {
     let lang = form.lang();
-    let has_task = step.check.is_some() || !step.task.is_empty() || !step.solution.is_empty();
+    let has_task = has_task(step);
     let hint = step.check.as_ref().map_or(String::new(), |check| lang.check(check));
     let words = || form.text_with_hint(LessonText::Task(at), lang.task_text(), hint);
     if form.language.is_some() {

@@ -1,0 +1,59 @@
+//! Keeps the reader's own work in localStorage: for each puzzle the attempt and the last solution,
+//! both as links, and one name for all puzzles.
+
+use super::{Attempt, Ending, Puzzle, ending_with};
+use crate::platform::kept::{Kept, KeptWork};
+
+const NAME: &str = "raft-playground-name";
+
+fn solution_key(puzzle: &Puzzle) -> String {
+    format!("raft-playground-solution-{}", puzzle.stored_id())
+}
+
+impl Attempt {
+    pub(crate) fn storage(puzzle: &Puzzle) -> KeptWork {
+        KeptWork::open(format!("raft-playground-puzzle-{}", puzzle.stored_id()))
+    }
+
+    /// The reader's own attempt, which may be a new one.
+    pub(crate) fn stored_in(storage: &KeptWork, puzzle: &'static Puzzle) -> Self {
+        let stored = storage.text().and_then(|link| Self::from_link(link).ok());
+        stored.unwrap_or_else(|| Self::new(puzzle)).with_kept_name()
+    }
+
+    pub(crate) fn kept(puzzle: &'static Puzzle) -> Self {
+        Self::stored_in(&Self::storage(puzzle), puzzle)
+    }
+
+    pub(crate) fn kept_solution(puzzle: &Puzzle) -> Option<Self> {
+        let link = Kept::ForAllTabs.get(&solution_key(puzzle))?;
+        Some(Self::from_link(&link).ok()?.with_kept_name())
+    }
+
+    pub(crate) fn keep_as_solution(&self) {
+        if let Ok(link) = self.to_link() {
+            Kept::ForAllTabs.set(&solution_key(self.puzzle), &link);
+        }
+    }
+
+    /// Earlier releases stored a solution only as the attempt. Call this before replacing that.
+    pub(crate) fn keep_if_first_solution(&self) {
+        if self.has_cause()
+            && Self::kept_solution(self.puzzle).is_none()
+            && ending_with(self, self.puzzle.bug()) == Ending::Goal
+        {
+            self.keep_as_solution();
+        }
+    }
+
+    pub(crate) fn with_kept_name(mut self) -> Self {
+        if let Some(name) = Kept::ForAllTabs.get(NAME) {
+            self.set_name(&name);
+        }
+        self
+    }
+
+    pub(crate) fn keep_name(&self) {
+        Kept::ForAllTabs.set(NAME, &self.name);
+    }
+}
