@@ -1,6 +1,7 @@
 // Steps that the tests of "Write your Raft" share.
 
 import assert from "node:assert/strict";
+import { deflateSync } from "node:zlib";
 
 import { sample } from "./jobs.mjs";
 import { press } from "./lessons.mjs";
@@ -27,6 +28,9 @@ export const VOTES_TWICE = solutionWith("(this.votedFor === null || this.votedFo
 
 /** @type {(code: string, part: string) => number} */
 export const lineOf = (code, part) => code.split("\n").findIndex((line) => line.includes(part)) + 1;
+
+/** @type {(code: string, stage?: number) => string} */
+export const linkTo = (code, stage = 1) => `#write=${stage}&code=${deflateSync(code).toString("base64url")}`;
 
 /** @type {(page: Page) => import("playwright-core").Locator} */
 export const codeBox = (page) => page.locator(".cm-content");

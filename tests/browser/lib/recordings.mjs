@@ -65,7 +65,7 @@ export const drop = (page, files) =>
     for (const [name, text] of Object.entries(files)) dataTransfer.items.add(new File([text], name));
     for (const type of ["dragover", "drop"]) {
       const event = new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true });
-      if (document.querySelector(".stage").dispatchEvent(event)) throw new Error(`${type} was not taken`);
+      if (document.querySelector(".stage, .own-picture").dispatchEvent(event)) throw new Error(`${type} was not taken`);
     }
   }, files);
 

@@ -3,20 +3,17 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { deflateSync } from "node:zlib";
 
 import { axeFaults, installAxe } from "../lib/axe.mjs";
 import { launch } from "../lib/browser.mjs";
 import { open, state, until } from "../lib/cluster.mjs";
 import { SOLUTION, VOTES_TWICE, check, codeBox, inDraftMenu, keptDrafts } from "../lib/code-editor.mjs";
-import { lineOf, runChecks, solutionWith, write } from "../lib/code-editor.mjs";
+import { lineOf, linkTo, runChecks, solutionWith, write } from "../lib/code-editor.mjs";
 import { solutionOf } from "../lib/jobs.mjs";
 import { layoutFaults } from "../lib/layout.mjs";
 import { press } from "../lib/lessons.mjs";
 import { selectPeer } from "../lib/page.mjs";
 import { serve } from "../lib/server.mjs";
-
-const linkTo = (code, stage = 1) => `#write=${stage}&code=${deflateSync(code).toString("base64url")}`;
 
 async function openEditor(t, address = "#write=1", options = {}) {
   const [browser, url] = [await launch(t, options), await serve(t)];
@@ -120,7 +117,7 @@ test("code from a link waits for a click, and never replaces a draft", async (t)
   await codeBox(reader).getByText("// theirs").waitFor();
   await write(reader, "// theirs, edited");
   assert.deepEqual(await keptDrafts(reader), ["// mine", "// theirs, edited"]);
-  assert.equal(new URL(reader.url()).hash, "#write=1");
+  assert.match(new URL(reader.url()).hash, /^#write=1&draft=[\w-]+$/);
 
   for (const damaged of [link.slice(0, -9), `${url}#write=99&code=%%%`, url + linkTo(" ".repeat(200_001))]) {
     await reader.goto(damaged);
@@ -151,6 +148,7 @@ test("drafts come from files, go into files, and follow another tab", async (t) 
   }
   const [download] = await Promise.all([page.waitForEvent("download"), inDraftMenu(page, "Save as a file")]);
   assert.equal(readFileSync(await download.path(), "utf8"), "// 二\n// b");
+  assert.equal(download.suggestedFilename(), "old.js");
   await inDraftMenu(page, "Delete this draft");
   await press(page, "Delete");
   assert.deepEqual(await keptDrafts(page), ["// first"]);

@@ -7,6 +7,7 @@
 //   view/checks.js                        the results of the checks
 //   view/shown-run.js                     a run's notes, fields and requests at the shown time
 //   view/drafts.js, link.js               where code is kept
+//   view/draft-states.js                  a draft's history and results, while the editor is closed
 //   view/layout.js, *-panel.js            what is drawn around the code
 //   view/code-view.js, marks.js           CodeMirror, and what it shows at lines
 //   view/stages.js, titles.js             the tasks and their checks, in both languages

@@ -2,7 +2,7 @@
 // reference.
 
 import { button, element, icon, prose } from "./dom.js";
-import { allDrafts } from "./drafts.js";
+import { allDrafts, isCopyOfLink } from "./drafts.js";
 import { say } from "./language.js";
 import { reference } from "./reference.js";
 
@@ -38,7 +38,7 @@ export function codeHead(workspace) {
 
 /** @param {Workspace} workspace */
 function status({ saving, moment, shown }) {
-  if (saving === "refused") return element("small.unsaved", {}, say("not saved", "未保存"));
+  if (saving === "refused" || saving === "deleted") return element("small.unsaved", {}, say("not saved", "未保存"));
   if (shown && moment?.steps.length) {
     return element("small", {}, say(`marked: peer ${moment.peer}`, `标记：节点 ${moment.peer}`));
   }
@@ -51,12 +51,12 @@ function menu(workspace) {
   /** @type {(sign: Parameters<typeof icon>[0], label: string, onclick: () => unknown) => HTMLElement} */
   const entry = (sign, label, onclick) => button("verb", onclick, icon(sign), element("span", {}, label));
   const entries = [
-    entry("save", say("Save as a file", "保存为文件"), () => download(draft.code)),
+    entry("save", say("Save as a file", "保存为文件"), () => download(draft)),
     entry("link", say("Copy a link to my code", "复制我的代码的链接"), () => workspace.copyLink()),
     element("hr"),
     entry("open", say("Open a file as a new draft", "把文件作为新草稿打开"), () => chooseFile(workspace)),
     entry("plus", say("New draft from the skeleton", "从骨架新建草稿"), () => workspace.startAgain()),
-    workspace.saving !== "new" && entry("trash", say("Delete this draft", "删除此草稿"), () => workspace.set({ asksToDelete: true })),
+    workspace.isStored && entry("trash", say("Delete this draft", "删除此草稿"), () => workspace.set({ asksToDelete: true })),
     ...otherDrafts(draft).map((other, at) => [at === 0 && element("hr"), entry("text", describe(other), () => workspace.openDraft(other))]),
   ];
   const label = say("Drafts, file and link", "草稿、文件和链接");
@@ -92,10 +92,10 @@ function describe({ name, stage, usedMs }) {
   return say(`${name}, stage ${stage}, ${when}`, `${name}，第 ${stage} 阶段，${when}`);
 }
 
-/** @param {string} code */
-function download(code) {
+/** @param {Draft} draft */
+function download({ name, code }) {
   const href = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
-  element("a", { href, download: "peer.js" }).click();
+  element("a", { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
 }
 
@@ -120,11 +120,25 @@ export function codeNotices(workspace) {
         button("soft", () => workspace.keepDraft(), say("Keep a copy", "保留副本")),
         button("soft", () => workspace.openOwnDraft(), say("My draft", "我的草稿")),
       ),
+    workspace.saving === "saved" &&
+      isCopyOfLink(draft) &&
+      box(
+        "info.linked",
+        say(`This code came with a link, and is saved as ${draft.name} beside your own draft.`, `这段代码来自链接，已另存为 ${draft.name}，你自己的草稿不受影响。`),
+        button("soft", () => workspace.adoptDraft(), say("Make it my draft", "设为我的草稿")),
+        button("soft", () => workspace.openOwnDraft(), say("My draft", "我的草稿")),
+      ),
+    workspace.saving === "deleted" &&
+      box(
+        "stopped",
+        say("This draft was deleted in another tab.", "此草稿已在另一个标签页中被删除。"),
+        button("soft", () => workspace.keepDraft(), say("Save it again", "重新保存")),
+      ),
     workspace.saving === "refused" &&
       box(
         "stopped",
         say("The browser does not save your code. It is lost when this tab closes.", "浏览器没有保存你的代码。关闭此标签页后它将丢失。"),
-        button("soft", () => download(draft.code), say("Save as a file", "保存为文件")),
+        button("soft", () => download(draft), say("Save as a file", "保存为文件")),
       ),
     workspace.asksToDelete &&
       box(

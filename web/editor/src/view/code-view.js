@@ -2,11 +2,11 @@
 // add to a document; in a shadow root it uses style sheet objects.
 
 import { autocompletion, closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
-import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
+import { defaultKeymap, history, historyField, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { javascriptLanguage, localCompletionSource } from "@codemirror/lang-javascript";
 import { bracketMatching, indentOnInput } from "@codemirror/language";
 import { highlightSelectionMatches, searchKeymap } from "@codemirror/search";
-import { Compartment, EditorState } from "@codemirror/state";
+import { Compartment, EditorState, Transaction } from "@codemirror/state";
 import { EditorView, highlightActiveLine, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
 
 import { codeStyle } from "./code-style.js";
@@ -17,6 +17,8 @@ import { say } from "./language.js";
 
 /** @import { Mark } from "./marks.js" */
 /** @import { Mistake } from "./types.js" */
+
+/** @typedef {{ doc: string }} EditorSnapshot The code with its selection and history, as JSON. */
 
 /** For this time after Escape, Tab leaves the code. */
 const LEAVE_MS = 5000;
@@ -49,11 +51,11 @@ export class CodeView {
   /** @type {{ mistake: Mistake | undefined, unfolds: boolean }} */
   #shown = { mistake: undefined, unfolds: false };
   #marks = "";
-  #listener;
+  #edited;
 
-  /** @param {{ edited: (code: string) => void, dropped: (file: File) => void }} listener */
-  constructor(listener) {
-    this.#listener = listener;
+  /** @param {(code: string) => void} edited Hears the user's changes. */
+  constructor(edited) {
+    this.#edited = edited;
     this.host.addEventListener("keydown", (event) => {
       // The page's shortcuts rest while the user types.
       event.stopPropagation();
@@ -66,8 +68,9 @@ export class CodeView {
    * Shows another file. Undo does not lead back to the one before.
    *
    * @param {string} doc
+   * @param {EditorSnapshot} [snapshot] How the user has left this file.
    */
-  load(doc) {
+  load(doc, snapshot) {
     const keys = [...closeBracketsKeymap, ...defaultKeymap, ...searchKeymap, ...historyKeymap, indentWithTab];
     const extensions = [
       [decorations, lineNumbers(), codeStyle, EditorView.lineWrapping],
@@ -75,15 +78,39 @@ export class CodeView {
       [javascriptLanguage, history(), indentOnInput(), closeBrackets(), keymap.of(keys)],
       [autocompletion({ override: [completeApi, localCompletionSource], icons: false }), hoverApi],
       this.#settings.of(this.#currentSettings()),
-      EditorView.domEventHandlers({ drop: (event) => this.#drop(event) }),
-      EditorView.updateListener.of(({ docChanged, state }) => {
+      // A dropped file does not land in the middle of the code.
+      EditorView.domEventHandlers({ drop: (event) => !!event.dataTransfer?.files.length }),
+      EditorView.updateListener.of(({ docChanged, state, transactions }) => {
         if (!docChanged) return;
         this.#shown.mistake = undefined;
-        this.#listener.edited(state.doc.toString());
+        if (!transactions.every((it) => it.annotation(Transaction.remote))) this.#edited(state.doc.toString());
       }),
     ];
     [this.#marks, this.#shown.mistake] = ["", undefined];
-    this.#view.setState(EditorState.create({ doc, extensions }));
+    this.#view.setState(snapshot ? EditorState.fromJSON(snapshot, { extensions }, { history: historyField }) : EditorState.create({ doc, extensions }));
+    this.follow(doc);
+    if (snapshot) this.#view.dispatch({ effects: EditorView.scrollIntoView(this.#view.state.selection.main.head, { y: "center" }) });
+  }
+
+  /** @returns {EditorSnapshot} */
+  snapshot() {
+    return this.#view.state.toJSON({ history: historyField });
+  }
+
+  /**
+   * Shows what another tab has made of this file. Undo still takes back only the edits of this tab.
+   *
+   * @param {string} code
+   */
+  follow(code) {
+    const shown = this.#view.state.doc.toString();
+    if (shown === code) return;
+    const shorter = Math.min(shown.length, code.length);
+    let [from, sameAtEnd] = [0, 0];
+    while (from < shorter && shown[from] === code[from]) from++;
+    while (from + sameAtEnd < shorter && shown.at(-1 - sameAtEnd) === code.at(-1 - sameAtEnd)) sameAtEnd++;
+    const changes = { from, to: shown.length - sameAtEnd, insert: code.slice(from, code.length - sameAtEnd) };
+    this.#view.dispatch({ changes, annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)] });
   }
 
   #currentSettings() {
@@ -93,20 +120,6 @@ export class CodeView {
       EditorView.editable.of(this.isEditable),
       EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
     ];
-  }
-
-  /**
-   * A dropped file opens as a draft. It is no recording, and does not land in the middle of the code.
-   *
-   * @param {DragEvent} event
-   */
-  #drop(event) {
-    const file = event.dataTransfer?.files[0];
-    if (!file) return false;
-    event.stopPropagation();
-    document.documentElement.removeAttribute("data-dropping");
-    this.#listener.dropped(file);
-    return true;
   }
 
   /** Follows the language of the page. */

@@ -1,9 +1,14 @@
 // The user's drafts. Each has a key of its own in localStorage, so that nothing that arrives later,
 // such as a file or a link, can replace one.
+//
+// Several tabs may show one draft. Each remembers the record that it has seen last, and takes in what
+// the others have changed since then before it writes.
 
 const PREFIX = "raft-playground-code ";
 /** The version of a stored draft. */
 const VERSION = 1;
+/** Begins the id of a draft that came with a link, until the user makes it their own. */
+const COPY_OF_LINK = "linked-";
 
 /**
  * @typedef {object} Draft
@@ -14,6 +19,7 @@ const VERSION = 1;
  * @property {number} usedMs When it was last opened or changed.
  * @property {Record<string, [string, number, boolean?]>} passed For each passed check, the fingerprint
  *   of the code that passed it, the number of runs, and whether its situation was ruled out.
+ * @property {string | null} seen The record as this tab has last read or written it. It is not stored.
  */
 
 /**
@@ -23,11 +29,41 @@ const VERSION = 1;
  */
 const refused = new Map();
 
+/**
+ * A write takes time to reach other tabs. One that stores a result meanwhile stores the code from
+ * before the edit with it, which must not count as a change.
+ *
+ * @type {{ id: string, before: string, ms: number }[]}
+ */
+let edits = [];
+const EDIT_TRAVELS_MS = 1000;
+const recentEdits = () => edits.filter(({ ms }) => performance.now() - ms < EDIT_TRAVELS_MS);
+
+/** @type {(draft: Draft, code: string) => void} */
+export function edit(draft, code) {
+  edits = [...recentEdits(), { id: draft.id, before: draft.code, ms: performance.now() }];
+  draft.code = code;
+}
+
+export const newId = () => crypto.getRandomValues(new Uint32Array(2)).join("-");
+
 /** @type {(name: string, code: string, stage: number) => Draft} */
 export function newDraft(name, code, stage) {
-  const id = crypto.getRandomValues(new Uint32Array(2)).join("-");
   // An editor has one kind of line break, and line numbers must agree with it.
-  return { id, name, code: code.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n"), stage, usedMs: 0, passed: {} };
+  return { id: newId(), name, code: code.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n"), stage, usedMs: 0, passed: {}, seen: null };
+}
+
+/** @param {Draft} draft */
+export const isCopyOfLink = ({ id }) => id.startsWith(COPY_OF_LINK);
+
+/**
+ * It does not take the place of a draft that the user already has.
+ *
+ * @type {(code: string, stage: number) => Draft}
+ */
+export function draftOfLink(code, stage) {
+  const draft = newDraft("linked.js", code, stage);
+  return allDrafts().every(isCopyOfLink) ? draft : { ...draft, id: COPY_OF_LINK + draft.id };
 }
 
 /**
@@ -37,13 +73,13 @@ export function newDraft(name, code, stage) {
  * @param {string | null} text
  * @returns {Draft | undefined}
  */
-export function readDraft(key, text) {
+function readDraft(key, text) {
   if (!key?.startsWith(PREFIX)) return undefined;
   try {
     const { version, name, code, stage, usedMs, passed } = JSON.parse(text ?? "");
     if (version !== VERSION || typeof code !== "string") return undefined;
     const id = key.slice(PREFIX.length);
-    return { id, name: String(name), code, stage: Number(stage), usedMs: Number(usedMs), passed: { ...passed } };
+    return { id, name: String(name), code, stage: Number(stage), usedMs: Number(usedMs), passed: { ...passed }, seen: text };
   } catch {
     return undefined;
   }
@@ -62,15 +98,61 @@ export function allDrafts() {
 }
 
 /**
- * Returns false if the browser refuses.
+ * Takes in what other tabs have stored since this one has looked. The stage stays that of this tab.
+ * If both have changed the code, the stored code wins, and `displaced` is that of this tab.
+ *
+ * @param {Draft} draft
+ * @returns {{ isDeleted?: boolean, displaced?: string }}
+ */
+export function takeStored(draft) {
+  const key = PREFIX + draft.id;
+  let text = draft.seen;
+  try {
+    text = localStorage.getItem(key);
+  } catch {
+    // A browser without storage shares nothing between tabs.
+  }
+  if (text === draft.seen) return {};
+  const [seen, stored] = [readDraft(key, draft.seen), readDraft(key, text)];
+  const isEdited = draft.code !== seen?.code;
+  if (text === null) return { isDeleted: !isEdited };
+  if (!stored) {
+    // A newer page has written the record, so this tab goes on under another key.
+    refused.delete(draft.id);
+    Object.assign(draft, { id: newId(), seen: null });
+    return { isDeleted: !isEdited };
+  }
+  for (const check of Object.keys({ ...seen?.passed, ...stored.passed })) {
+    if (!stored.passed[check]) delete draft.passed[check];
+    else if (String(stored.passed[check]) !== String(seen?.passed[check])) draft.passed[check] = stored.passed[check];
+  }
+  draft.seen = text;
+  if (stored.code === seen?.code) return {};
+  if (recentEdits().some(({ id, before }) => id === draft.id && before === stored.code)) {
+    keep(draft);
+    return {};
+  }
+  const displaced = isEdited && draft.code !== stored.code ? draft.code : undefined;
+  draft.code = stored.code;
+  refused.delete(draft.id);
+  return { displaced };
+}
+
+/** @param {Draft} draft */
+export const isRefused = ({ id }) => refused.has(id);
+
+/**
+ * Returns false if the browser refuses. Call `takeStored` first.
  *
  * @param {Draft} draft
  */
 export function keep(draft) {
   draft.usedMs = Date.now();
-  const { id, ...fields } = draft;
+  const { id, name, code, stage, usedMs, passed } = draft;
+  const text = JSON.stringify({ version: VERSION, name, code, stage, usedMs, passed });
   try {
-    localStorage.setItem(PREFIX + id, JSON.stringify({ version: VERSION, ...fields }));
+    localStorage.setItem(PREFIX + id, text);
+    draft.seen = text;
     refused.delete(id);
   } catch {
     refused.set(id, draft);
@@ -78,9 +160,6 @@ export function keep(draft) {
   }
   return !refused.has(id);
 }
-
-/** Asks the browser not to clear the drafts by itself, as Safari does after a week. It may refuse. */
-export const askToKeepDrafts = () => void navigator.storage?.persist?.().catch(() => {});
 
 /** @param {Event} event */
 function warnOfLoss(event) {

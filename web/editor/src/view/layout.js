@@ -13,6 +13,9 @@ import { Console, fieldsPanel } from "./watch-panel.js";
 const NARROW = "(max-width: 767px), (max-height: 499px)";
 const PHONE = "(pointer: coarse) and (max-width: 767px), (pointer: coarse) and (max-height: 499px)";
 
+const SCRIPT_FILE = /\.[cm]?js$/i;
+const CLUSTER_FILE = /\.raft$/i;
+
 export class Layout {
   #tabs = element("div.sheet-tabs", { role: "tablist" });
   #stages = element("nav.stages");
@@ -41,6 +44,8 @@ export class Layout {
     host.append(this.#tabs, this.#stages, this.#checks, this.#reference, code, this.#runHead, this.#oldPill);
     // Before CodeMirror, which has a meaning of its own for Ctrl+Enter.
     addEventListener("keydown", (event) => this.#key(event), { signal, capture: true });
+    // Before the page, which takes files for recordings.
+    addEventListener("drop", (event) => this.#drop(event), { signal, capture: true });
     host.parentElement?.addEventListener("click", (event) => this.#clickInVerdict(event), { signal });
     // A phone's keyboard would cover half the code whenever a finger touches it.
     const phone = matchMedia(PHONE);
@@ -95,6 +100,22 @@ export class Layout {
     const row = this.#checks.querySelector("[aria-current]");
     if (row) row.scrollIntoView({ block: "nearest" });
     else if (!chosen && !this.workspace.isChecking) this.#checks.scrollTop = 0;
+  }
+
+  /**
+   * A script opens as a draft wherever it is dropped, and so does other text on the code.
+   *
+   * @param {DragEvent} event
+   */
+  #drop(event) {
+    const files = [...(event.dataTransfer?.files ?? [])];
+    const isOnCode = event.target === this.workspace.code.host;
+    const code = files.filter(({ name }) => SCRIPT_FILE.test(name) || (isOnCode && !CLUSTER_FILE.test(name)));
+    if (code.length === 0) return;
+    event.preventDefault();
+    event.stopPropagation();
+    document.documentElement.removeAttribute("data-dropping");
+    for (const file of code) this.workspace.openFile(file);
   }
 
   /** @param {KeyboardEvent} event */

@@ -1,5 +1,6 @@
 // The address of the editor: `#write=4`, or with code `#write=4&code=…`. The code is compressed with
-// zlib, whose checksum finds a damaged link, and written in base64url.
+// zlib, whose checksum finds a damaged link, and written in base64url. Once that code is
+// saved beside the user's own draft, `#write=4&draft=…` names the copy in this browser.
 
 import { base64urlnopad } from "@scure/base";
 
@@ -10,12 +11,11 @@ const LINK_MAX = 8192;
 
 export const address = () => new URLSearchParams(location.hash.slice(1));
 
-/** @type {(stage: number, packed?: string) => string} */
-export const addressOf = (stage, packed) =>
-  `${location.origin}${location.pathname}#write=${stage}${packed ? `&code=${packed}` : ""}`;
+/** @type {(stage: number, rest: Record<string, string>) => string} */
+export const addressOf = (stage, rest) => `${location.origin}${location.pathname}#${new URLSearchParams({ write: String(stage), ...rest })}`;
 
 /**
- * Resolves to undefined if the code is too long for a link.
+ * Resolves to undefined if the code is too long for a link, or would not come out of it again.
  *
  * @type {(code: string, stage: number) => Promise<string | undefined>}
  */
@@ -23,8 +23,9 @@ export async function linkTo(code, stage) {
   const plain = new Blob([code]);
   const bytes = await new Response(plain.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer();
   if (plain.size > CODE_BYTES_MAX || bytes.byteLength > LINK_MAX) return undefined;
-  const link = addressOf(stage, base64urlnopad.encode(new Uint8Array(bytes)));
-  return link.length <= LINK_MAX ? link : undefined;
+  const packed = base64urlnopad.encode(new Uint8Array(bytes));
+  const link = addressOf(stage, { code: packed });
+  return link.length <= LINK_MAX && (await unpack(packed)) !== undefined ? link : undefined;
 }
 
 /**

@@ -9,6 +9,9 @@
  *   text empties the picture, and gives false.
  * @property {(key: string, value?: string) => void} request Sends the live store a put, or a get.
  * @property {() => void} closePanels Closes the open tool, and clears the selection.
+ * @property {(en: string, zh: string, restore: () => void) => void} offerUndo Says what went, in the
+ *   page's notice with Undo.
+ * @property {() => void} askToKeepStorage Tells the page that the user has saved something of their own.
  */
 
 /**

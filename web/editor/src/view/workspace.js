@@ -3,7 +3,8 @@
 import { CheckQueue } from "./check-queue.js";
 import { Checks, isRandom, verdictOf } from "./checks.js";
 import { CodeView } from "./code-view.js";
-import { allDrafts, askToKeepDrafts, fingerprint, keep, newDraft, readDraft, remove } from "./drafts.js";
+import { forgetState, keepForReload, openState, ownDraft, restoreAfterReload, untouchedDraft } from "./draft-states.js";
+import { allDrafts, draftOfLink, edit, fingerprint, isCopyOfLink, isRefused, keep, newDraft, newId, remove, takeStored } from "./drafts.js";
 import { Jobs } from "./jobs.js";
 import { said, say } from "./language.js";
 import { CODE_BYTES_MAX, address, addressOf, linkTo, textOf, unpack } from "./link.js";
@@ -12,6 +13,7 @@ import { lineNow, marksOf } from "./marks.js";
 import { ShownRun } from "./shown-run.js";
 import { FIRST_STAGE_WITH_STORE } from "./stages.js";
 
+/** @import { DraftState } from "./draft-states.js" */
 /** @import { Draft } from "./drafts.js" */
 /** @import { JobUpdate, Engine, Mistake, Moment, Page } from "./types.js" */
 
@@ -20,6 +22,9 @@ const PAUSE_MS = 1000;
 /** The checks' progress is drawn this often at most. Drawing each answer would take a core from them. */
 const PROGRESS_MS = 250;
 const FIRST_STAGE_WITH_LOGS = 4;
+
+/** The editor that is open now. An Undo may come after the one that offered it has closed. @type {Workspace | undefined} */
+let openWorkspace;
 
 export class Workspace {
   /** What the left half shows. @type {"checks" | "run" | "live"} */
@@ -43,9 +48,13 @@ export class Workspace {
   notice;
   /** The code of the address, while it is shown and is no draft. @type {string | undefined} */
   linked;
-  /** "new" is code that the user has not touched. @type {"new" | "saved" | "refused"} */
+  /** "new" is code that the user has not touched. Another tab has removed a "deleted" draft. @type {"new" | "saved" | "refused" | "deleted"} */
   saving = "new";
   asksToDelete = false;
+  /** @type {DraftState | undefined} */
+  #state;
+  /** The address that was entered last. @type {URLSearchParams | undefined} */
+  #asked;
   #changed = () => {};
   #pause = 0;
   #progress = 0;
@@ -65,8 +74,10 @@ export class Workspace {
     // For what must cancel neither the checks nor live play.
     this.sideJobs = new Jobs(engine, closed);
     this.draft = this.#fromSkeleton();
-    this.code = new CodeView({ edited: (code) => this.#edited(code), dropped: (file) => this.openFile(file) });
+    this.code = new CodeView((code) => this.#edited(code));
     closed.addEventListener("abort", () => {
+      this.#leaveDraft();
+      if (openWorkspace === this) openWorkspace = undefined;
       clearTimeout(this.#pause);
       clearTimeout(this.#progress);
       this.code.destroy();
@@ -76,11 +87,25 @@ export class Workspace {
   /** @param {() => void} changed Called after each change. */
   start(changed) {
     this.#changed = changed;
-    const asked = address();
+    openWorkspace = this;
+    const [asked, options] = [address(), { signal: this.closed }];
+    restoreAfterReload();
     this.openOwnDraft();
     this.#follow(asked);
-    addEventListener("hashchange", () => this.#follow(address()), { signal: this.closed });
-    addEventListener("storage", ({ key, newValue }) => this.#followTab(readDraft(key, newValue)), { signal: this.closed });
+    addEventListener("hashchange", () => this.#follow(address()), options);
+    // A tab that the browser has frozen may have missed `storage`.
+    for (const event of ["storage", "focus", "pageshow"]) addEventListener(event, () => this.#followTabs(), options);
+    addEventListener("pagehide", Workspace.#beforeReload);
+  }
+
+  static #beforeReload() {
+    if (openWorkspace) openWorkspace.#leaveDraft();
+    keepForReload();
+  }
+
+  /** True if each change to the draft is written to the browser. */
+  get isStored() {
+    return this.saving === "saved" || this.saving === "refused";
   }
 
   get stage() {
@@ -154,7 +179,7 @@ export class Workspace {
   // Drafts
 
   openOwnDraft() {
-    this.openDraft(allDrafts()[0] ?? this.#fromSkeleton());
+    this.openDraft(ownDraft() ?? untouchedDraft() ?? this.#fromSkeleton());
   }
 
   startAgain() {
@@ -171,29 +196,56 @@ export class Workspace {
   }
 
   /**
-   * @param {Draft} draft
+   * Shows a draft as the user has left it in this tab.
+   *
+   * @param {Draft} wanted
    * @param {string} [linked] The packed code, if it comes from a link.
    */
-  openDraft(draft, linked) {
+  openDraft(wanted, linked) {
+    this.#leaveDraft();
+    const { draft, results, editor, left } = (this.#state = openState(wanted));
     Object.assign(this, { draft, linked, saving: "new", mistake: undefined, notice: undefined, asksToDelete: false });
     if (!this.checks.of(draft.stage)) draft.stage = 1;
-    this.checks.fingerprint = fingerprint(draft.code);
-    this.checks.results.clear();
-    for (const [check, passed] of Object.entries(draft.passed)) {
-      if (Array.isArray(passed)) this.checks.results.set(check, { verdict: "passed", fingerprint: passed[0], runs: passed[1], isRuledOut: passed[2] });
-    }
-    if (draft.usedMs > 0) this.keepDraft();
     clearTimeout(this.#pause);
-    this.code.load(draft.code);
+    this.checks.results = results;
     this.#emptyPicture();
+    this.code.load(draft.code, editor);
+    const { code } = draft;
+    if (draft.usedMs > 0) this.saving = "saved";
+    this.#saveIfStored();
+    this.#showStored();
+    if (left) this.#showAgain({ ...left, mistake: code === draft.code ? left.mistake : undefined });
     this.#writeAddress();
     this.#changed();
   }
 
+  #leaveDraft() {
+    const { linked, chosen, view, tab, mistake } = this;
+    if (this.#state) Object.assign(this.#state, { editor: this.code.snapshot(), left: { linked, chosen, view, tab, mistake } });
+  }
+
+  /** @param {NonNullable<DraftState["left"]>} left */
+  #showAgain({ chosen, view, tab, mistake }) {
+    // Without its recording the check would run again, which code from a link does only when asked.
+    const hasRun = chosen !== undefined && this.checks.results.get(chosen)?.run !== undefined;
+    if (hasRun) this.#choose(chosen);
+    if (hasRun && view === "run") this.view = view;
+    if (hasRun || tab !== "run") this.tab = tab;
+    this.#showMistake(mistake);
+  }
+
   /** Saves the shown code. Code from a link becomes a draft of its own. */
   keepDraft() {
+    this.#takeStored();
     this.#save();
+    if (this.saving === "saved") this.page.askToKeepStorage();
     this.#changed();
+  }
+
+  /** Saves a change beside the code. That is no reason to store a skeleton, or to bring back a deleted draft. */
+  #saveIfStored() {
+    this.#takeStored();
+    if (this.isStored) this.#save();
   }
 
   #save() {
@@ -204,14 +256,29 @@ export class Workspace {
     }
   }
 
+  /** Makes the copy of a link the draft that the editor opens with. */
+  adoptDraft() {
+    this.#takeStored();
+    const copy = { ...this.draft };
+    Object.assign(this.draft, { id: newId(), seen: null });
+    this.#save();
+    if (this.saving === "saved") remove(copy);
+    this.#writeAddress();
+    this.#changed();
+  }
+
   deleteDraft() {
+    this.#followTabs();
+    // The question was about code that another tab has changed since.
+    if (!this.asksToDelete) return;
     remove(this.draft);
+    forgetState(this.draft);
     this.openOwnDraft();
   }
 
   /** @param {string} code */
   #edited(code) {
-    this.draft.code = code;
+    edit(this.draft, code);
     this.checks.fingerprint = fingerprint(code);
     this.mistake = this.notice = undefined;
     this.keepDraft();
@@ -219,18 +286,35 @@ export class Workspace {
     this.#pause = window.setTimeout(() => this.#typingPaused(), PAUSE_MS);
   }
 
-  /**
-   * Another tab has saved a draft. If it is this one, the next save here must not undo that.
-   *
-   * @param {Draft | undefined} draft
-   */
-  #followTab(draft) {
-    if (draft?.id !== this.draft.id || draft.code === this.draft.code) return;
-    this.draft.code = draft.code;
-    this.checks.fingerprint = fingerprint(draft.code);
-    this.mistake = undefined;
-    this.code.load(draft.code);
-    this.#changed();
+  #followTabs() {
+    const [{ seen }, saving] = [this.draft, this.saving];
+    this.#takeStored();
+    if (seen !== this.draft.seen || saving !== this.saving) this.#changed();
+  }
+
+  /** Takes in what other tabs have done to the draft, so that the next save here does not undo it. */
+  #takeStored() {
+    const { draft } = this;
+    const { code, seen } = draft;
+    const { isDeleted, displaced } = takeStored(draft);
+    if (isDeleted) Object.assign(this, { saving: "deleted", asksToDelete: false });
+    else if (draft.seen !== null) this.saving = isRefused(draft) ? "refused" : "saved";
+    if (draft.code !== code) Object.assign(this, { mistake: undefined, asksToDelete: false });
+    if (draft.seen !== seen) this.#showStored();
+    if (displaced !== undefined) offerBack(this.page, newDraft(draft.name, displaced, draft.stage));
+  }
+
+  /** Brings the editor and the results up to date with the draft. */
+  #showStored() {
+    const [{ code, passed }, { results }] = [this.draft, this.checks];
+    this.code.follow(code);
+    this.checks.fingerprint = fingerprint(code);
+    for (const [check, { verdict }] of results) if (verdict === "passed" && !passed[check]) results.delete(check);
+    for (const [check, pass] of Object.entries(passed)) {
+      const known = results.get(check);
+      if (!Array.isArray(pass) || (known?.verdict === "passed" && known.fingerprint === pass[0])) continue;
+      results.set(check, { verdict: "passed", fingerprint: pass[0], runs: pass[1], isRuledOut: pass[2] });
+    }
   }
 
   /** @param {File} file */
@@ -247,9 +331,10 @@ export class Workspace {
   }
 
   async copyLink() {
+    this.#followTabs();
     const link = await linkTo(this.draft.code, this.stage);
     if (link === undefined) {
-      return this.set({ notice: { text: () => say("This code is too long for a link. Save it as a file.", "代码太长，放不进链接。请保存为文件。") } });
+      return this.set({ notice: { text: () => say("This code is too long for a link, or is not plain text. Save it as a file.", "代码太长或不是纯文本，放不进链接。请保存为文件。") } });
     }
     try {
       await navigator.clipboard.writeText(link);
@@ -261,19 +346,30 @@ export class Workspace {
 
   /** @param {URLSearchParams} asked */
   async #follow(asked) {
+    this.#asked = asked;
     if (!asked.has("write")) return;
     const [number, packed] = [Number(asked.get("write")), asked.get("code")];
+    if (packed === null) {
+      const named = allDrafts().find(({ id }) => id === asked.get("draft"));
+      if (named) this.openDraft(named);
+      else if (this.linked !== undefined || isCopyOfLink(this.draft)) this.openOwnDraft();
+    }
     const stage = this.checks.of(number) ? number : this.stage;
-    if (packed === null) return this.openStage(stage);
+    // A user who returns to their stage finds the check that they had opened.
+    if (packed === null) return stage === this.stage && this.chosen ? this.#writeAddress() : this.openStage(stage);
     const code = await unpack(packed);
-    if (this.closed.aborted) return;
-    if (code !== undefined) return this.openDraft(newDraft("linked.js", code, stage), packed);
+    if (this.closed.aborted || this.#asked !== asked) return;
+    const known = untouchedDraft(packed);
+    if (code !== undefined) return this.openDraft(known?.stage === stage ? known : draftOfLink(code, stage), packed);
     const text = () => say("The code in this link is damaged or cut short, so it was not opened.", "链接中的代码已损坏或不完整，因此没有打开。");
     this.set({ notice: { text } });
   }
 
   #writeAddress() {
-    history.replaceState(history.state, "", addressOf(this.stage, this.linked));
+    const { draft, linked } = this;
+    /** @type {Record<string, string>} */
+    const names = linked !== undefined ? { code: linked } : isCopyOfLink(draft) ? { draft: draft.id } : {};
+    history.replaceState(history.state, "", addressOf(this.stage, names));
   }
 
   // Checks
@@ -282,7 +378,7 @@ export class Workspace {
   openStage(stage) {
     if (stage !== this.stage) {
       this.draft.stage = stage;
-      if (this.saving !== "new") this.keepDraft();
+      this.#saveIfStored();
       this.#emptyPicture();
     }
     this.#writeAddress();
@@ -343,8 +439,6 @@ export class Workspace {
         if (isFirstFailure && opensFailure) this.view = "run";
         isAwaited = isFirstFailure || answer.check === lastDirected;
       }
-      // Some browsers ask the user, so this waits until there is something to lose.
-      if (answer.is === "done" && this.saving === "saved" && this.checks.passedUpTo(this.stage)) askToKeepDrafts();
       if (answer.is === "done" && !this.chosen && !this.mistake && code === this.draft.code) this.#choose(this.checks.of(this.stage)[0]);
       if (isAwaited || looksIdle) this.#changed();
       else this.#drawProgress();
@@ -367,10 +461,13 @@ export class Workspace {
    */
   #note({ check, outcome, run }, code, covered) {
     const result = { ...verdictOf(outcome), ...covered, run: run ? new ShownRun(run, code, check) : undefined };
+    this.#takeStored();
+    // Another tab may have changed the code during the check, and passed it.
+    if (code !== this.draft.code && this.draft.passed[check]?.[0] === this.checks.fingerprint) return result.verdict;
     this.checks.results.set(check, result);
     if (result.verdict === "passed") this.draft.passed[check] = result.isRuledOut ? [covered.fingerprint, covered.runs, true] : [covered.fingerprint, covered.runs];
     else delete this.draft.passed[check];
-    if (this.saving !== "new") this.#save();
+    this.#saveIfStored();
     return result.verdict;
   }
 
@@ -479,4 +576,20 @@ export class Workspace {
       },
     });
   }
+}
+
+/**
+ * Offers code that has lost against another tab's. It comes back as a draft of its own, and so replaces nothing.
+ *
+ * @type {(page: Page, draft: Draft) => void}
+ */
+function offerBack(page, draft) {
+  const restore = () => {
+    keep(draft);
+    openState(draft);
+    openWorkspace?.openDraft(draft);
+  };
+  const en = `Another tab has changed ${draft.name}, and its code has replaced your last edit here.`;
+  // The page calls this in the middle of an action, which must first finish.
+  page.offerUndo(en, `另一个标签页修改了 ${draft.name}，其代码取代了你在这里的最后一次修改。`, () => queueMicrotask(restore));
 }

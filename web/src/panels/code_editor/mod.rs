@@ -16,6 +16,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;
 
+use crate::i18n::Lang;
 use crate::model::live_faults::typed_request;
 use crate::platform::deferred_code::DeferredCode;
 use crate::platform::js_values::set;
@@ -93,6 +94,16 @@ async fn load(host: &NodeRef, panel: &PanelProps) -> Result<Option<Function>, Js
         on.emit(UiAction::Deselect);
     });
     set(&page, "closePanels", &close_panels.into_js_value());
+    let session = Rc::clone(&panel.session);
+    let offer_undo = move |en: String, zh: String, restore: Function| {
+        let what_went = move |lang| if lang == Lang::Zh { zh.clone() } else { en.clone() };
+        session.offer_undo(what_went, move |_| _ = restore.call0(&JsValue::NULL));
+    };
+    let offer_undo = Closure::<dyn Fn(String, String, Function)>::new(offer_undo);
+    set(&page, "offerUndo", &offer_undo.into_js_value());
+    let session = Rc::clone(&panel.session);
+    let ask_to_keep_storage = Closure::<dyn Fn()>::new(move || session.ask_to_keep_storage());
+    set(&page, "askToKeepStorage", &ask_to_keep_storage.into_js_value());
     set(&page, "checks", &format!("{STAGES:?}").into());
     set(&page, "host", &host.get().into());
     let loading = method(&js_sys::global(), "raftEditor")?.call0(&JsValue::NULL)?;
