@@ -4,6 +4,7 @@ pub(crate) mod animation_frame;
 pub mod build_info;
 pub(crate) mod clipboard;
 pub(crate) mod deferred_code;
+pub(crate) mod double_click;
 pub(crate) mod files;
 pub(crate) mod gallery_file;
 pub(crate) mod js_values;

@@ -79,6 +79,7 @@ fn undo_brings_back_the_text_as_it_was_typed() {
     let undo = || Key("Undo".into());
     let view = view_after("1 2 // mine", [Click(0, 3), Exercise(1), undo(), undo(), undo()]);
     assert_eq!(view.text, "1 2 // mine");
+    assert!(!view.can_undo && view_after("1 2", [Exercise(1)]).can_undo);
 }
 
 #[test]

@@ -88,8 +88,7 @@ impl Worksheet {
                 offer("PageUp", say!(style, "Term +", "任期 +"));
                 offer("Backspace", say!(style, "Remove entry", "删除条目"));
             }
-            None if self.earlier_texts.is_empty() => {}
-            None => offer("Undo", say!(style, "Undo", "撤销")),
+            None => {}
         }
         if input.logs.len() < PEERS_MAX {
             offer("n", say!(style, "Add peer", "添加节点"));

@@ -40,6 +40,8 @@ pub struct View {
     pub legend: String,
     /// The key that each button below the table presses, and its label.
     pub edit_buttons: Vec<(String, String)>,
+    /// True if the key "Undo" brings back an earlier text.
+    pub can_undo: bool,
     /// One for each question.
     pub cards: Vec<Card>,
     /// The id of a lesson that explains why the logs cannot occur, or empty.
@@ -115,6 +117,7 @@ impl Worksheet {
                 });
             }
         }
+        view.can_undo = !self.earlier_texts.is_empty();
         match parse_with(&self.text, &self.choices) {
             Ok(parsed) => {
                 view.notes.extend(parsed.notes(style));

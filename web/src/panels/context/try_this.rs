@@ -78,11 +78,8 @@ fn card(
     let onclick = {
         let (session, on) = (panel.session.clone(), panel.on.clone());
         let suggestion = suggestion.clone();
-        Callback::from(move |event: MouseEvent| {
-            let is_write = matches!(suggestion, Suggestion::Write | Suggestion::AskOldLeader(_));
+        Callback::from(move |_: MouseEvent| {
             let action = match &suggestion {
-                // The second half of a double click would hit the next suggestion, and undo the first.
-                _ if event.detail() > 1 && !is_write => None,
                 Suggestion::AwaitLeader => None,
                 Suggestion::LookInside => Some(UiAction::Show(Tool::Inside)),
                 Suggestion::Lesson(id) => Lesson::by_id(id)
@@ -100,8 +97,12 @@ fn card(
             }
         })
     };
+    let is_write = matches!(suggestion, Suggestion::Write | Suggestion::AskOldLeader(_));
     html! {
-        <button key={at} class="try" {onclick} aria-disabled={(*suggestion == Suggestion::AwaitLeader).then_some("true")}>
+        <button
+            key={at} class="try" {onclick} data-repeats={is_write.then_some("")}
+            aria-disabled={(*suggestion == Suggestion::AwaitLeader).then_some("true")}
+        >
             { picture(suggestion, term, write) }
             <strong>{ title }</strong>
             <span>{ watch }</span>

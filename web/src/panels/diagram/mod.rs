@@ -78,7 +78,7 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
                     label={lang.which_messages()} {names} chosen={Some(usize::from(*all))}
                     on_choose={choose}
                 />
-                <span class="zoom" role="group" aria-label={lang.zoom()}>
+                <span class="zoom" data-repeats="" role="group" aria-label={lang.zoom()}>
                     <button class="quiet only-icon" onclick={show(window.zoomed(200))} aria-label={lang.zoom_out()}>
                         { icon(Icon::Minus) }
                     </button>

@@ -85,14 +85,14 @@ fn steps(peer: u64, panel: &PanelProps) -> Html {
         }
         Control::Back => html! {
             <button
-                key="back" class="soft only-icon" aria-label={lang.inside_step_back()} aria-keyshortcuts="ArrowLeft"
+                key="back" data-repeats="" class="soft only-icon" aria-label={lang.inside_step_back()} aria-keyshortcuts="ArrowLeft"
                 onclick={panel.does::<MouseEvent>(UiAction::Act(go(PhaseMove::Back)))}
             >
                 { icon(Icon::Left) }
             </button>
         },
         Control::Step => html! {
-            <button key="step" class="main" aria-keyshortcuts="ArrowRight" onclick={does(vec![go(PhaseMove::Forward)], panel)}>
+            <button key="step" data-repeats="" class="main" aria-keyshortcuts="ArrowRight" onclick={does(vec![go(PhaseMove::Forward)], panel)}>
                 { lang.inside_step() }{ icon(Icon::Right) }
             </button>
         },

@@ -99,7 +99,7 @@ pub(super) fn foot(view: &StepView, props: &LessonViewProps) -> Html {
                 { icon(Icon::Heal) }<span>{ lang.step_again() }</span>
             </button>
             { progress(view.number, panel) }
-            <button class="quiet" onclick={does::<MouseEvent>(LessonAction::Back, panel)} disabled={view.is_first_beat}>
+            <button class="quiet" onclick={does::<MouseEvent>(LessonAction::Back, panel)} disabled={view.is_first_beat} data-repeats="">
                 { icon(Icon::Left) }{ lang.back_step() }
             </button>
             { next(view, props) }
@@ -130,7 +130,10 @@ fn next(view: &StepView, props: &LessonViewProps) -> Html {
             )
         );
     html! {
-        <button class={classes!("next", view.is_told.then_some("main"))} {onclick} data-focus={(!is_asking).then_some("")}>
+        <button
+            class={classes!("next", view.is_told.then_some("main"))} {onclick}
+            data-focus={(!is_asking).then_some("")} data-repeats={(!view.is_over).then_some("")}
+        >
             { label }if !view.is_over { { icon(Icon::Right) } }
         </button>
     }

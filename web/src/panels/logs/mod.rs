@@ -112,7 +112,7 @@ fn window_tools(
     let newer = Some(view.first + columns / 2).filter(|&first| first < latest);
     let follows = from.is_none();
     html! {
-        <span class="log-window">
+        <span class="log-window" data-repeats="">
             <button
                 class="quiet small" onclick={go(older)} aria-label={lang.log_older()}
                 disabled={view.first <= view.oldest}

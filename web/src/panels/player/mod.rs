@@ -93,7 +93,7 @@ fn Transport(props: &TransportProps) -> Html {
     let button = |class: &'static str, action, sign, label: &'static str, key| {
         html! {
             <button
-                {class} onclick={act(action)} aria-label={label}
+                {class} onclick={act(action)} aria-label={label} data-repeats={(class != "play").then_some("")}
                 title={format!("{label} ({})", key_label(key))}
             >
                 { icon(sign) }

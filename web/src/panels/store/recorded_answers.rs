@@ -99,7 +99,7 @@ pub(crate) fn RecordedAnswersPanel(panel: &PanelProps) -> Html {
     let turn = |to: Option<usize>, sign: Icon, label: &'static str| {
         let onclick = to.map(|to| on_choose.reform(move |_: MouseEvent| to));
         html! {
-            <button class="quiet only-icon" {onclick} aria-label={label} disabled={to.is_none()}>
+            <button class="quiet only-icon" {onclick} data-repeats="" aria-label={label} disabled={to.is_none()}>
                 { icon(sign) }
             </button>
         }

@@ -42,7 +42,8 @@ pub(crate) fn WhatIf(props: &WhatIfProps) -> Html {
     let view = panel.session.what_if_view();
     let is_bare = props.is_large || panel.session.is_embedded();
     let edit = |(key, label): &(String, String)| {
-        button("soft", label, sends(&act, Action::Key(key.clone())))
+        let repeats = matches!(key.as_str(), "PageUp" | "PageDown").then_some("");
+        html! { <button class="soft" data-repeats={repeats} onclick={sends(&act, Action::Key(key.clone()))}>{ label }</button> }
     };
     html! {
         <div class={classes!("what-if", is_bare.then_some("bare"))}>
@@ -134,6 +135,9 @@ fn text_box(panel: &PanelProps, view: &View, act: &Callback<Action>) -> Html {
                 { figure(8, FIGURE_8) }
                 { button("soft", lang.from_my_cluster(), take) }
                 { button("soft", lang.new_exercise(), act.reform(|_| Action::Exercise(random_seed()))) }
+                if view.can_undo {
+                    <button class="soft" data-repeats="" onclick={sends(act, Action::Key("Undo".into()))}>{ lang.undo_loss() }</button>
+                }
             </div>
             <label class="tick-box">
                 <input type="checkbox" checked={view.is_hidden} onclick={sends(act, Action::Hide(!view.is_hidden))} />

@@ -29,7 +29,7 @@ pub(crate) fn next_events(panel: &PanelProps) -> Html {
     html! {
         <div class="next-events" role="group" aria-label={lang.up_to_you()}>
             <h2>{ lang.up_to_you() }</h2>
-            <button class="main" onclick={step}>{ lang.take_step() }{ icon(Icon::Right) }</button>
+            <button class="main" onclick={step} data-repeats="">{ lang.take_step() }{ icon(Icon::Right) }</button>
             <div class="in-flight">
                 if view.messages.is_empty() { <p class="hint">{ lang.no_message_in_flight() }</p> }
                 <ol aria-label={lang.messages_in_flight()}>{ for view.messages.iter().map(|it| row(it, panel)) }</ol>
