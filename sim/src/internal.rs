@@ -67,6 +67,7 @@ pub use crate::recording::write::first_line_opening_at;
 pub use crate::recording::wrong_message::{MessageRule, WrongMessage, stage_of_broken_task};
 pub use crate::scenario::LATEST_SCENARIO_VERSION;
 use crate::scenario::Scenario;
+pub use crate::timeline::branching::restore_branches;
 pub use crate::timeline::gesture::{apply_gesture, gesture_around};
 pub use crate::world::client::{Attempts, PeerReply, Proposal, ReplyKind, ServedRead, attempts_of};
 pub use crate::world::observer::{Observer, observer_of, set_observer};

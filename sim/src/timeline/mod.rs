@@ -26,7 +26,7 @@
 //! must be replaced by those of [`Timeline::head_world`].
 
 mod branch;
-mod branching;
+pub(crate) mod branching;
 mod checkpoints;
 mod chunked_list;
 pub mod comparison;

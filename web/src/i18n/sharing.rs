@@ -9,6 +9,10 @@ texts! {
         "Anybody who opens the link sees this moment, and can go on from there."
         "打开链接的人会看到这一时刻，并可以由此继续。"
     }
+    share_holds_all {
+        "A link or a file holds the whole run, including values that were deleted or overwritten."
+        "链接和文件包含整个运行，已删除或被覆盖的值也在其中。"
+    }
     share_link { "Link" "链接" }
     share_copy_link { "Copy link" "复制链接" }
     share_moment(at: &str) {
@@ -69,10 +73,6 @@ texts! {
         "它有 {bytes} 字节，超过 {max}"
     }
     file_unreadable { "the browser could not read it" "浏览器无法读取它" }
-    file_of_cluster {
-        "it is an exported cluster: import it under Clusters"
-        "它是导出的集群：请在“集群”中导入"
-    }
     file_of_nothing {
         "it holds no run, no trace and no link of this page"
         "其中没有本页面的运行、轨迹或链接"

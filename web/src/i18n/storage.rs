@@ -130,6 +130,10 @@ texts! {
         "The file is larger than any saved cluster. It was not read, and nothing was changed"
         "文件比任何保存的集群都大，未读取。没有任何改动"
     }
+    too_large_to_save(mib: u64) {
+        "This cluster runs in memory, because it is larger than the {mib} MiB that this page saves of one. To keep its keys here, copy them as commands into another cluster"
+        "此集群超出了本页面为单个集群保存的 {mib} MiB，因此在内存中运行。要在这里保留它的键，请将它们复制为命令，粘贴到另一个集群"
+    }
     file_not_ours {
         "The file is not a cluster saved by this page. Nothing was changed. Choose a file that was exported here"
         "该文件不是由本页面保存的集群。没有任何改动。请选择从这里导出的文件"

@@ -1,7 +1,7 @@
 //! Texts for the commands of the store's console, their errors, and pastes.
 
 use super::{Lang, capital, grouped, say, texts};
-use crate::model::console::{LINES_MAX, LineError, TEXT_MIB_MAX, Verb};
+use crate::model::console::{LINES_MAX, LineError, TEXT_MIB_MAX, Verb, quoted};
 use crate::model::entry_text::shortened;
 
 texts! {
@@ -132,6 +132,14 @@ impl Lang {
                     self,
                     "There is no option “{option}”. For several keys, try “keys user:*” or “delete a..b”.",
                     "没有选项“{option}”。要处理多个键，可以试试“keys user:*”或“delete a..b”。"
+                )
+            }
+            LineError::KeyOrRange(word) => {
+                let key = quoted(word);
+                say!(
+                    self,
+                    "“{word}” is both a key and a range, so nothing was deleted. For the key, use quotes: delete {key}",
+                    "“{word}”既是一个键，也是一个范围，因此没有删除任何内容。要删除这个键，请加引号：delete {key}"
                 )
             }
             LineError::Invalid(why) => self.with_stop(&capital(self.reason(why))),

@@ -19,6 +19,10 @@ texts! {
     edit_key { "Edit" "编辑" }
     delete_key { "Delete" "删除" }
     write_key { "Write" "写入" }
+    replace_value { "Replace" "替换" }
+    key_is_taken { "This key exists, with the value" "此键已存在，当前的值为" }
+    unsent_text_discarded { "Your unsent text was discarded." "已丢弃你未发送的文本。" }
+    key_was_deleted(key: &str) { "You deleted the key “{key}”." "你删除了键“{key}”。" }
     write_key_hint { "Sends a put through Raft" "通过 Raft 发送一条 put" }
     value_is_escaped { "Quoted, to keep its carriage returns" "已加引号，以保留其中的回车符" }
     read_at_peer(peer: u64) { "Read it at peer {peer}" "在节点 {peer} 读取" }

@@ -2,12 +2,13 @@
 
 use raft_sim::LinkError;
 
+use super::cluster_files::ImportError;
 use super::recordings::RecordingNotice;
 use super::run_origin::OtherVersionRun;
 use crate::i18n::Lang;
 use crate::model::simulation::LoadError;
 use crate::puzzles::{MINUTES_MAX, MOVES_MAX, ResultError};
-use crate::storage::{ClusterListError, DiskLost, OpenError, Warning};
+use crate::storage::{BYTES_MAX, ClusterListError, DiskLost, OpenError, Warning};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum NoticeKind {
@@ -47,6 +48,9 @@ pub(crate) enum NoticeKind {
     /// No tab runs the saved cluster any more, but this tab is busy with another run.
     SavedClusterFree,
     NotExported(ClusterListError),
+    NotImported(ImportError),
+    /// The cluster of a file runs in memory, because of its size.
+    TooLargeToSave,
     Recording(RecordingNotice),
     /// A newer version of the page is available.
     Update,
@@ -103,6 +107,8 @@ impl NoticeKind {
             Self::ObservedClusterFree => lang.watching_free().into(),
             Self::SavedClusterFree => lang.cluster_vacant().into(),
             Self::NotExported(error) => error.text(lang),
+            Self::NotImported(error) => error.text(lang),
+            Self::TooLargeToSave => lang.too_large_to_save(BYTES_MAX >> 20),
             Self::Recording(notice) => notice.text(lang),
             Self::Update => lang.update_ready().into(),
         }
@@ -115,6 +121,7 @@ impl NoticeKind {
             Self::LinkOpened
                 | Self::LessonRenewed
                 | Self::PreviousClusterKept
+                | Self::TooLargeToSave
                 | Self::Observing
                 | Self::NotInPuzzle
         )
@@ -139,6 +146,8 @@ impl NoticeKind {
             | Self::OtherVersion(_)
             | Self::Recording(_)
             | Self::NotInPuzzle
+            | Self::NotImported(_)
+            | Self::TooLargeToSave
             | Self::CodeLoads
             | Self::Opening => &[],
             Self::NoGallery | Self::CodeNotLoaded => &[NoticeAction::TryAgain],

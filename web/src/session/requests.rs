@@ -4,7 +4,7 @@ use raft_sim::timeline::TimelineError;
 use raft_sim::{Command, Op, Outcome, Request};
 
 use super::{Session, SessionAction};
-use crate::model::simulation::{Simulation, last_request_of};
+use crate::model::simulation::{Simulation, last_request_of, writes_to_store};
 
 pub(super) struct PendingRequest {
     /// On another branch, the same id may belong to another request.
@@ -25,8 +25,10 @@ impl Session {
         to: Option<u64>,
         done: impl FnOnce(Option<Outcome>) + 'static,
     ) -> Result<(), TimelineError> {
-        self.act(SessionAction::Command(Command::Request { client: 0, op, to }))?;
-        if let Some(read) = self.past_read() {
+        let command = Command::Request { client: 0, op, to };
+        self.note_typed(std::iter::once(&command));
+        self.act(SessionAction::Command(command))?;
+        if let Some(read) = self.past_reads().pop() {
             done(read.outcome);
             return Ok(());
         }
@@ -49,27 +51,37 @@ impl Session {
     }
 
     pub(super) fn abandon_requests(&self) {
-        self.forget_past_read();
+        self.forget_past_reads();
         self.pending_requests.take().into_iter().for_each(|request| (request.done)(None));
     }
 
-    /// If the gesture is a read in the past of the user's run, runs it on a copy and returns true.
-    /// In a lesson or a puzzle, a read is a move like any other.
-    pub(super) fn reads_on_copy(&self, gesture: &[Command]) -> Result<bool, TimelineError> {
-        let [command @ Command::Request { op, .. }] = gesture else { return Ok(false) };
-        if op.is_write() || !self.simulates_own_run() || !self.read(Simulation::is_in_the_past) {
-            return Ok(false);
+    /// Call this with commands that the user has worded themselves. A suggested write, a crash or a
+    /// cut must not make the browser ask a question.
+    pub(crate) fn note_typed<'a>(&self, mut commands: impl Iterator<Item = &'a Command>) {
+        if self.read(Simulation::is_saved) && commands.any(writes_to_store) {
+            self.ask_to_keep_storage();
         }
-        self.past_read.replace(self.read(|now| now.request_on_copy(command.clone()))?);
-        Ok(true)
     }
 
-    /// The read that the last action has run on a copy.
-    pub(crate) fn past_read(&self) -> Option<Request> {
-        self.past_read.borrow().clone()
+    /// If all commands are reads in the past of the user's run, runs them on a copy and returns
+    /// true. In a lesson or a puzzle, a read is a move like any other.
+    pub(super) fn reads_on_copy(&self, commands: &[Command]) -> Result<bool, TimelineError> {
+        let is_read = |it: &Command| matches!(it, Command::Request { op, .. } if !op.is_write());
+        let uses_copy = commands.iter().all(is_read)
+            && self.simulates_own_run()
+            && self.read(Simulation::is_in_the_past);
+        if uses_copy {
+            self.past_reads.replace(self.read(|now| now.requests_on_copy(commands))?);
+        }
+        Ok(uses_copy)
     }
 
-    pub(crate) fn forget_past_read(&self) {
-        self.past_read.take();
+    /// The reads that the last action has run on a copy.
+    pub(crate) fn past_reads(&self) -> Vec<Request> {
+        self.past_reads.borrow().clone()
+    }
+
+    pub(crate) fn forget_past_reads(&self) {
+        self.past_reads.take();
     }
 }

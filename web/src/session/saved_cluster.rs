@@ -1,4 +1,4 @@
-//! Opens, observes, exports and releases the saved cluster of this tab.
+//! Opens, observes and releases the saved cluster of this tab.
 //!
 //! Once a frame, [`Session::save`] gives the cluster's new writes to a [`Writer`], which writes
 //! them to IndexedDB.
@@ -14,10 +14,10 @@ use crate::model::first_run::{first_run, new_scenario};
 use crate::model::simulation::Simulation;
 use crate::platform::animation_frame::now_ms;
 use crate::platform::kept::Kept;
-use crate::platform::{files, wait};
+use crate::platform::wait;
 use crate::storage::{
-    self, ClusterList, ClusterListError, CommitPosition, Disk, DiskLost, DiskOptions, ExportFile,
-    Observer, ObserverEvent, OpenError, PageLifecycle, Persistence, Warning, Writer,
+    self, ClusterList, CommitPosition, Disk, DiskLost, DiskOptions, Observer, ObserverEvent,
+    OpenError, PageLifecycle, Persistence, Warning, Writer,
 };
 
 /// sessionStorage and localStorage hold the number of the last opened cluster under this key.
@@ -175,7 +175,8 @@ impl Session {
         if let Ok(first) = Simulation::new(&first_run(), true) {
             self.saved_cluster.release();
             self.saved_cluster.detached.set(false);
-            self.replace(first);
+            self.close_parked_runs();
+            self.replace_and_close(first);
             self.simulation.borrow_mut().playback_mut().start_slow_motion();
             self.mark_changed();
         }
@@ -299,7 +300,7 @@ impl Session {
     /// Makes the run in memory a saved cluster. If the browser cannot save, the run stays in memory,
     /// as the toolbar says.
     pub(crate) fn save_as_new_cluster(self: &Rc<Self>, name: String) {
-        self.parked.take();
+        self.close_parked_runs();
         self.saved_cluster.detach();
         // The reader of the story has not asked for a new cluster, and will miss the old one.
         let previous = last_opened_cluster().filter(|_| self.comes_from_story());
@@ -356,10 +357,7 @@ impl Session {
         keep_run: bool,
     ) {
         let running = self.should_run();
-        // A run that is saved is the user's own, wherever it has come from.
-        self.parked.take();
-        self.lesson.take();
-        self.puzzle.take();
+        self.close_parked_runs();
         self.saved_cluster.release();
         let opening = self.saved_cluster.openings.get();
         self.saved_cluster.position.set(disk.position());
@@ -376,8 +374,11 @@ impl Session {
         // A scenario with nothing but a seed is always valid.
         let fresh = || Simulation::new(&new_scenario(random_seed()), running).ok();
         if let Some(next) = loaded.or_else(|| if keep_run { None } else { fresh() }) {
-            self.replace(next);
+            self.replace_and_close(next);
         }
+        // A run that is saved is the user's own, wherever it has come from.
+        self.lesson.take();
+        self.puzzle.take();
         let everything = self.simulation.borrow_mut().start_saving(durable);
         if !was_saved {
             writer.push(everything);
@@ -422,37 +423,18 @@ impl Session {
         self.mark_changed();
     }
 
-    /// Saves a cluster as a file. If this tab has lost its disk, the file holds the state in
-    /// memory, which is newer.
-    pub(crate) async fn export(&self, cluster: u64) {
-        if let Err(error) = self.try_to_export(cluster).await {
-            self.show_notice_about(NoticeKind::NotExported(error), cluster);
-        }
+    /// Returns true if this tab still has the cluster in memory, but can no longer save it.
+    pub(super) fn has_lost_disk_of(&self, cluster: u64) -> bool {
+        self.saved_cluster.lost.get() == Some(self.openings()) && self.cluster() == cluster
     }
 
-    pub(crate) async fn try_to_export(&self, cluster: u64) -> Result<(), ClusterListError> {
-        let file = match self.newer_than_stored(cluster) {
-            Some(file) => file,
-            None => ClusterList::default().export(cluster).await?,
-        };
-        files::save_bytes(&format!("cluster-{}.raft", cluster + 1), &file.encode()?);
-        Ok(())
-    }
-
-    /// The state in memory, if this tab runs the cluster and has lost its disk.
-    pub(crate) fn newer_than_stored(&self, cluster: u64) -> Option<ExportFile> {
-        let is_here =
-            self.saved_cluster.lost.get() == Some(self.openings()) && self.cluster() == cluster;
-        (is_here && !self.with_saved_run(|run| run.is_damaged())).then(|| {
-            let mut contents = self.with_saved_run(|run| run.kept_data());
-            contents.position = self.saved_cluster.position.get();
-            ExportFile { name: self.cluster_name(), contents }
-        })
+    pub(super) fn position_at_opening(&self) -> CommitPosition {
+        self.saved_cluster.position.get()
     }
 
     /// Shows a cluster that another tab runs, without changing it.
     pub(crate) fn observe(self: &Rc<Self>, cluster: u64) {
-        self.parked.take();
+        self.close_parked_runs();
         self.saved_cluster.release();
         self.saved_cluster.cluster.set(cluster);
         self.saved_cluster.detached.set(false);
@@ -530,7 +512,7 @@ impl Session {
         read: Result<Result<Option<Simulation>, crate::model::simulation::LoadError>, OpenError>,
     ) {
         match read {
-            Ok(Ok(Some(simulation))) => drop(self.replace(simulation)),
+            Ok(Ok(Some(simulation))) => self.replace_and_close(simulation),
             // The tab that runs the cluster has deleted the records, and will write new ones.
             Ok(Ok(None)) => {}
             Ok(Err(error)) => {
@@ -572,7 +554,7 @@ impl Session {
         self.show_notice_about(kind, self.cluster());
     }
 
-    fn show_notice_about(&self, kind: NoticeKind, cluster: u64) {
+    pub(super) fn show_notice_about(&self, kind: NoticeKind, cluster: u64) {
         self.add_notice(kind, cluster);
         self.mark_changed();
     }

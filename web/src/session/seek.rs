@@ -61,8 +61,7 @@ impl Session {
 
     /// Goes to another moment or branch, and pauses there.
     pub(super) fn navigate(&self, action: SessionAction) -> Result<(), TimelineError> {
-        let goes =
-            !matches!(action, SessionAction::RenameBranch(..) | SessionAction::RemoveBranch(_));
+        let goes = !matches!(action, SessionAction::RenameBranch(..));
         if goes && !self.finish_seek() {
             if self.shows_recording() {
                 return Err(TimelineError::OnTheWay);
@@ -98,7 +97,6 @@ impl Session {
             SessionAction::Fork => timeline.fork()?,
             SessionAction::SwitchBranch(id) => timeline.switch(id)?,
             SessionAction::RenameBranch(id, name) => timeline.rename(id, &name)?,
-            SessionAction::RemoveBranch(id) => simulation.remove_branch(id)?,
             _ => {}
         }
         if ticks {

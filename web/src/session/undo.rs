@@ -11,6 +11,7 @@ use std::rc::Rc;
 
 use super::Session;
 use crate::i18n::Lang;
+use crate::model::simulation::Simulation;
 
 /// An offer may hold a whole run, so the oldest ones are dropped.
 const OFFERS_MAX: usize = 20;
@@ -20,6 +21,8 @@ type Restore = Box<dyn FnOnce(&Rc<Session>)>;
 struct Offer {
     what_went: Box<dyn Fn(Lang) -> String>,
     restore: Restore,
+    /// The serial of the run that the offer changes. It waits while another run is shown.
+    run: Option<u64>,
 }
 
 /// The newest offer is the last.
@@ -37,7 +40,22 @@ impl Session {
         restore: impl FnOnce(&Rc<Self>) + 'static,
     ) {
         let what_went = Box::new(move |lang| what_went(lang).into());
-        self.push_offer(Offer { what_went, restore: Box::new(restore) });
+        self.push_offer(Offer { what_went, restore: Box::new(restore), run: None });
+    }
+
+    /// As [`offer_undo`](Self::offer_undo), for a part of the shown run. The caller must not have
+    /// the simulation borrowed.
+    pub(crate) fn offer_undo_in_run(
+        &self,
+        what_went: impl Fn(Lang) -> String + 'static,
+        restore: impl FnOnce(&Rc<Self>) + 'static,
+    ) {
+        let run = Some(self.read(Simulation::serial));
+        self.push_offer(Offer { what_went: Box::new(what_went), restore: Box::new(restore), run });
+    }
+
+    fn is_offered(&self, offer: &Offer) -> bool {
+        offer.run.is_none_or(|run| run == self.read(Simulation::serial) && !self.shows_what_if())
     }
 
     fn push_offer(&self, offer: Offer) {
@@ -52,19 +70,21 @@ impl Session {
 
     /// What the next Undo brings back.
     pub(crate) fn undo_text(&self, lang: Lang) -> Option<String> {
-        self.undo.0.borrow().last().map(|offer| (offer.what_went)(lang))
+        let offers = self.undo.0.borrow();
+        offers.iter().rfind(|offer| self.is_offered(offer)).map(|offer| (offer.what_went)(lang))
     }
 
     pub(crate) fn undo_loss(self: &Rc<Self>) {
-        let Some(offer) = self.undo.0.borrow_mut().pop() else { return };
+        let newest = self.undo.0.borrow().iter().rposition(|offer| self.is_offered(offer));
+        let Some(offer) = newest.map(|at| self.undo.0.borrow_mut().remove(at)) else { return };
         (offer.restore)(self);
         self.save();
         self.mark_changed();
     }
 
-    /// Drops all offers. The user has seen each of them.
+    /// Drops the shown offer, and those that it covers.
     pub(crate) fn dismiss_undo(&self) {
-        self.undo.0.take();
+        self.undo.0.borrow_mut().retain(|offer| !self.is_offered(offer));
         self.mark_changed();
     }
 }

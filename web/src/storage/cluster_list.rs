@@ -30,7 +30,7 @@ const NEXT: &str = "next";
 /// Key of the numbers of deleted clusters whose databases may still exist.
 const DELETED: &str = "deleted";
 /// Limit of a name, in characters.
-const NAME_MAX: usize = 60;
+pub(crate) const NAME_MAX: usize = 60;
 
 /// A cluster in the list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -19,16 +19,16 @@ use std::collections::BTreeMap;
 use bytes::{Buf, Bytes};
 use raft_sim::sorting;
 
+use super::cluster_list;
 use super::engine::Engine;
 use super::error::{DamageKind, FileError};
 use super::idb::NUMBER_MAX;
 use super::rollback_detector::CommitPosition;
 use super::stored_data::{Records, StoredData};
-use super::{BYTES_MAX, cluster_list};
 
-/// The maximum size of a file. It allows for the largest cluster plus the length fields of many
-/// small records.
-pub const FILE_BYTES_MAX: usize = 32 << 20;
+/// The maximum size of a file. A cluster goes on growing in memory after it has become too large to
+/// save, and a file is then the only way to keep it.
+pub const FILE_BYTES_MAX: usize = 128 << 20;
 const FILE_VERSION: u32 = 1;
 const MAGIC: &[u8] = b"raft-playground disk\n";
 /// The maximum number of peers in a file. No cluster reaches it, even with its removed peers.
@@ -82,7 +82,11 @@ impl ExportFile {
         if is_large { Err(FileError::TooLarge) } else { Ok(file.0) }
     }
 
-    /// Reads a file. It does not check that the peers can start.
+    pub fn begins(start_of_file: &[u8]) -> bool {
+        start_of_file.starts_with(MAGIC)
+    }
+
+    /// Reads a file. It does not check that the peers can start, or that they fit into a database.
     pub fn decode(file: &Bytes) -> Result<Self, FileError> {
         if file.len() > FILE_BYTES_MAX {
             return Err(FileError::TooLarge);
@@ -105,9 +109,6 @@ impl ExportFile {
         let file = reader.file()?;
         if !reader.0.is_empty() {
             return Err(FileError::Nonsense("end"));
-        }
-        if file.contents.bytes() > BYTES_MAX {
-            return Err(FileError::TooLarge);
         }
         Ok(file)
     }
@@ -303,19 +304,27 @@ mod tests {
     }
 
     #[test]
+    fn the_file_of_a_cluster_that_is_too_large_to_save_can_be_read() {
+        let mut large = file();
+        let too_many = usize::try_from(crate::storage::BYTES_MAX).unwrap() + 1;
+        large.contents.cluster = Some(vec![0; too_many].into());
+        assert!(ExportFile::decode(&large.encode().unwrap().into()) == Ok(large));
+    }
+
+    #[test]
     fn each_refusal_has_its_name() {
         let refused =
             |bytes: &[u8]| ExportFile::decode(&Bytes::copy_from_slice(bytes)).unwrap_err();
         assert_eq!(refused(b"{}"), FileError::NotOurs);
         let newer = [MAGIC, &7_u32.to_le_bytes(), b"whatever"].concat();
         assert_eq!(refused(&newer), FileError::Newer(7));
-        assert_eq!(refused(&vec![0; FILE_BYTES_MAX + 1]), FileError::TooLarge);
+        assert_eq!(
+            ExportFile::decode(&vec![0; FILE_BYTES_MAX + 1].into()),
+            Err(FileError::TooLarge)
+        );
         let mut large = file();
-        let value = Bytes::from(vec![0; FILE_BYTES_MAX]);
-        large.contents.cluster = Some(value.clone());
+        large.contents.cluster = Some(Bytes::from(vec![0; FILE_BYTES_MAX]));
         assert_eq!(large.encode(), Err(FileError::TooLarge));
-        large.contents.cluster = Some(value.slice(..usize::try_from(BYTES_MAX).unwrap()));
-        assert_eq!(refused(&large.encode().unwrap()), FileError::TooLarge);
         let mut nameless = file();
         nameless.name = "a\nb".into();
         assert_eq!(refused(&nameless.encode().unwrap()), FileError::Nonsense("name"));

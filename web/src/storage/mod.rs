@@ -68,6 +68,7 @@ mod write_queue;
 use std::rc::Rc;
 
 pub use batch::Batch;
+pub(crate) use cluster_list::NAME_MAX;
 pub use cluster_list::{ClusterEntry, ClusterList};
 pub use engine::Engine;
 pub use error::{

@@ -1,6 +1,6 @@
-//! The bar that leads back to the user's parked run, and the result of a read in the past.
+//! The bar that leads back to the user's parked run, and the results of reads in the past.
 
-use raft_sim::Outcome;
+use raft_sim::{Outcome, Request};
 use yew::prelude::*;
 
 use super::icon::{Icon, icon};
@@ -22,12 +22,7 @@ pub(crate) fn parked_bar(panel: &PanelProps) -> Html {
                 <span>{ lang.parked_at(at_us) }</span>
             </p>
             if is_branch {
-                <button
-                    class="soft" title={saves.then(|| lang.keep_branch_hint())}
-                    onclick={panel.does::<MouseEvent>(UiAction::KeepBranch)}
-                >
-                    { lang.keep_branch() }
-                </button>
+                <button class="soft" onclick={panel.does::<MouseEvent>(UiAction::KeepBranch)}>{ lang.keep_branch() }</button>
             }
             <button
                 class={if is_branch { "main" } else { "soft" }} aria-label={lang.return_to_run_label()}
@@ -40,16 +35,20 @@ pub(crate) fn parked_bar(panel: &PanelProps) -> Html {
 }
 
 pub(crate) fn past_read(panel: &PanelProps) -> Html {
-    let (Some(read), lang) = (panel.session.past_read(), panel.lang) else {
-        return Html::default();
+    let (reads, lang) = (panel.session.past_reads(), panel.lang);
+    let Some(at_us) = reads.first().map(|read| read.invoked_us) else { return Html::default() };
+    let several = reads.len() > 1;
+    let line = |read: Request| {
+        let result =
+            lang.answered(&read.outcome.unwrap_or(Outcome::Unknown), read.refusal.as_ref());
+        html! { <b>{ lang.op(&read.op) }{ " → " }{ shortened(&result, RESULT_CHARS_MAX) }{ " " }</b> }
     };
-    let result = lang.answered(&read.outcome.unwrap_or(Outcome::Unknown), read.refusal.as_ref());
     let dismiss = panel.does::<MouseEvent>(UiAction::DropPastRead);
     html! {
         <div class="past-read">
-            <p role="status">
-                <b>{ lang.op(&read.op) }{ " → " }{ shortened(&result, RESULT_CHARS_MAX) }{ " " }</b>
-                <span>{ lang.read_on_copy(read.invoked_us) }</span>
+            <p role="status" class={several.then_some("several")} tabindex={several.then_some("0")}>
+                { for reads.into_iter().map(line) }
+                <span>{ lang.read_on_copy(at_us) }</span>
             </p>
             <button class="quiet only-icon" onclick={dismiss} aria-label={lang.dismiss()}>{ icon(Icon::Close) }</button>
         </div>

@@ -103,7 +103,7 @@ impl App {
             NoticeAction::Export => {
                 let (session, cluster) = (Rc::clone(session), notice.cluster);
                 return wasm_bindgen_futures::spawn_local(async move {
-                    session.export(cluster).await;
+                    session.rescue(cluster).await;
                 });
             }
             NoticeAction::TryAgain => return session.retry_loading(notice),
@@ -166,14 +166,14 @@ impl App {
             UiAction::LeaveLesson { is_finished } => self.leave_lesson(session, is_finished),
             UiAction::LeavePuzzle => self.return_to_list(session),
             UiAction::OpenCodeEditor => self.open_code_editor(session),
-            UiAction::ReturnToOwnRun => self.return_to_own_run(session),
+            UiAction::ReturnToOwnRun => self.return_to_previous_run(session),
             UiAction::KeepBranch => {
                 self.act_in_session(session, SessionAction::KeepBranch);
                 window::focus_after_render(".player .play");
             }
             UiAction::UndoLoss => session.undo_loss(),
             UiAction::DismissUndo => session.dismiss_undo(),
-            UiAction::DropPastRead => session.forget_past_read(),
+            UiAction::DropPastRead => session.forget_past_reads(),
             UiAction::OpenWhatIf => self.open_what_if(session, &BTreeMap::new()),
             UiAction::LeaveWhatIf => self.leave_what_if(session),
             UiAction::CloseTool if self.front_tool() == Some(Tool::Inside) => {

@@ -108,7 +108,7 @@ impl App {
             return url::enter_fragment(&address);
         }
         if !is_finished && session.lesson_returns_to_parked_run() {
-            return self.return_to_own_run(session);
+            return self.return_to_previous_run(session);
         }
         if is_left {
             return self.return_to_list(session);
@@ -123,7 +123,7 @@ impl App {
 
     pub(super) fn return_to_list(&mut self, session: &Rc<Session>) {
         let list = if session.puzzle().is_some() { Tool::Puzzles } else { Tool::Lessons };
-        session.return_to_own_run();
+        session.return_to_previous_run();
         self.show(list);
         window::focus_after_render("#tool");
     }

@@ -24,7 +24,9 @@ impl App {
     /// Notes what a lesson is about to replace. `is_lesson` is false for any other run that opens.
     pub(super) fn remember_place(&mut self, session: &Session, is_lesson: bool) {
         if session.read_lesson(|_| ()).is_none() {
-            let is_elsewhere = is_lesson && !session.shows_own_run() && !session.is_embedded();
+            let waits = session.shows_own_run()
+                || session.shows_unsaved_writes() && !session.shows_what_if();
+            let is_elsewhere = is_lesson && !waits && !session.is_embedded();
             if is_elsewhere {
                 self.update_address(session);
             }
@@ -40,9 +42,13 @@ impl App {
     }
 
     /// Shows the user's run with the tool and the selection that it had.
-    pub(super) fn return_to_own_run(&mut self, session: &Rc<Session>) {
+    pub(super) fn return_to_previous_run(&mut self, session: &Rc<Session>) {
+        self.return_by(session, Session::return_to_previous_run);
+    }
+
+    fn return_by(&mut self, session: &Rc<Session>, way: fn(&Rc<Session>)) {
         let was_shown = session.shows_own_run();
-        session.return_to_own_run();
+        way(session);
         if !was_shown {
             self.notice_opening(session);
             self.leave_tools();
@@ -71,10 +77,10 @@ impl App {
             return false;
         }
         if !session.shows_own_run() {
-            self.return_to_own_run(session);
+            self.return_by(session, Session::return_to_own_run);
         }
         if session.side_branch().is_some_and(|shown| Some(shown) != side_branch) {
-            self.return_to_own_run(session);
+            self.return_by(session, Session::return_to_own_run);
         }
         if !is_in_memory && session.is_detached() {
             session.reopen_saved_cluster();

@@ -18,7 +18,7 @@ impl App {
             session.remember_cluster(session.read(|now| take_cluster(now.world())));
         }
         if (session.comes_from_what_if() || session.shows_code_editor()) && !session.is_embedded() {
-            session.return_to_own_run();
+            session.return_to_previous_run();
         }
         self.leave_tools();
         session.open_what_if(link);

@@ -20,7 +20,9 @@ use crate::i18n::Lang;
 use crate::model::simulation::Simulation;
 use crate::platform::{animation_frame, wait, window};
 use crate::session::Session;
-use crate::storage::{ClusterEntry, ClusterList, ClusterListError, Persistence, StorageEstimate};
+use crate::storage::{
+    ClusterEntry, ClusterList, ClusterListError, NAME_MAX, Persistence, StorageEstimate,
+};
 use crate::ui::UiAction;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::term_strip::term_strip;
@@ -64,8 +66,8 @@ struct DialogState {
     asked_now: Rc<Cell<Option<Prompt>>>,
     /// The name that is being typed.
     typed: UseStateHandle<String>,
-    /// True while a cluster is being opened, so that a second click does not open another cluster.
-    opens: Rc<Cell<bool>>,
+    /// True while a cluster is being opened or copied, so that a second press does not do it again.
+    is_busy: Rc<Cell<bool>>,
     histories: Rc<Histories>,
     drawn: UseForceUpdateHandle,
 }
@@ -79,7 +81,7 @@ pub(super) fn Clusters(props: &DialogProps) -> Html {
         asked: use_state(|| None),
         asked_now: use_memo((), |()| Cell::new(None)),
         typed: use_state(String::new),
-        opens: use_memo((), |()| Cell::new(false)),
+        is_busy: use_memo((), |()| Cell::new(false)),
         histories: use_memo((), |()| Histories::default()),
         drawn: use_force_update(),
     };
@@ -141,7 +143,16 @@ fn present_run(state: &DialogState) -> Html {
                 <button class="soft" onclick={state.asks(Some(Prompt::SaveRun), String::new())}>
                     { lang.keep_run() }
                 </button>
-                <span />
+                if state.dialog.panel.session.shows_recording() {
+                    <span />
+                } else {
+                    <button
+                        class="quiet only-icon" onclick={state.does(Job::ExportRun)} title={lang.export_cluster()}
+                        aria-label={format!("{}: {}", lang.export_cluster(), lang.this_run())}
+                    >
+                        { icon(Icon::Share) }
+                    </button>
+                }
             </div>
         </div>
     }
@@ -228,7 +239,7 @@ fn manage(saved: &ClusterEntry, name: &str, is_open: bool, state: &DialogState) 
     html! {
         <div class="acts">
             { button(lang.rename(), ask(Prompt::Name(id))) }
-            { button(lang.copy_cluster(), state.does(Job::Copy(id, lang.copy_of(name)))) }
+            { button(lang.copy_cluster(), state.does(Job::Copy(id, name_of_copy(name, lang)))) }
             { button(lang.export_cluster(), state.does(Job::Export(id))) }
             if !is_open { { button(lang.delete_cluster(), ask(Prompt::Delete(id))) } }
         </div>
@@ -265,7 +276,7 @@ fn name_form(job: Job, label: &'static str, state: &DialogState) -> Html {
     html! {
         <form class="acts" onsubmit={submit}>
             <input
-                class="field" maxlength="60" value={(*state.typed).clone()} {oninput}
+                class="field" maxlength={NAME_MAX.to_string()} value={(*state.typed).clone()} {oninput}
                 aria-label={lang.cluster_name()} placeholder={lang.cluster_name()}
             />
             <button class="main" type="submit">{ label }</button>
@@ -301,6 +312,12 @@ fn room(state: &DialogState) -> String {
 
 fn name_of(saved: &ClusterEntry, lang: Lang) -> String {
     if saved.name.is_empty() { lang.cluster_unnamed(saved.id + 1) } else { saved.name.clone() }
+}
+
+/// Shortens a long name, so that the list does not cut off the suffix.
+fn name_of_copy(name: &str, lang: Lang) -> String {
+    let room = NAME_MAX - lang.copy_of("").chars().count();
+    lang.copy_of(&name.chars().take(room).collect::<String>())
 }
 
 /// The cluster's number of peers, its size, and the day of its last use.
@@ -373,37 +390,35 @@ impl DialogState {
     /// Runs `job` in the background, then shows its result and reloads the list.
     fn start(&self, job: Job) {
         let state = self.clone();
-        let opens = matches!(job, Job::Open(_) | Job::SaveRun(_));
-        if opens && self.opens.replace(true) {
+        let is_exclusive = matches!(job, Job::Open(_) | Job::SaveRun(_) | Job::Copy(..));
+        if is_exclusive && self.is_busy.replace(true) {
             return;
         }
         spawn_local(async move {
             // These jobs may take long although the storage is not busy: an import reads a whole
             // file, and the browser may ask the user to allow persistent storage.
             let waits = matches!(job, Job::Import(_) | Job::Persist);
-            let work = state.clone().work(job, opens);
+            let work = state.clone().work(job, is_exclusive);
             if !wait::with_timeout(PATIENCE_MS, work).await && !waits {
-                state.opens.set(false);
+                state.is_busy.set(false);
                 state.said.set(Some(state.dialog.panel.lang.storage_busy().into()));
             }
         });
     }
 
-    async fn work(self, job: Job, opens: bool) {
+    async fn work(self, job: Job, is_exclusive: bool) {
         let panel = &self.dialog.panel;
-        let outcome = jobs::work(&panel.session, job, panel.lang).await;
-        if opens && outcome.is_ok() {
-            // Close the dialog, because the page now shows the opened cluster.
+        let Some(outcome) = jobs::work(&panel.session, job, panel.lang).await else {
             return panel.on.emit(UiAction::Open(None));
-        }
-        if opens {
-            self.opens.set(false);
-        }
+        };
         panel.session.record_use(panel.session.cluster()).await;
         let clusters = ClusterList::default().list().await;
         let ids = clusters.iter().flatten().map(|saved| saved.id).collect();
         let (persistence, room) = (Persistence::current().await, StorageEstimate::current().await);
-        self.said.set(Some(outcome.unwrap_or_else(|why| why)));
+        if is_exclusive {
+            self.is_busy.set(false);
+        }
+        self.said.set(Some(outcome));
         // Close the prompt only if the user has not opened another prompt during the job.
         if self.asked_now.get() == *self.asked {
             self.asked.set(None);
@@ -450,6 +465,14 @@ async fn read_histories(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_copy_of_the_longest_name_keeps_its_suffix() {
+        for lang in [Lang::En, Lang::Zh] {
+            let copy = name_of_copy(&"名".repeat(NAME_MAX), lang);
+            assert!(copy.chars().count() == NAME_MAX && copy.ends_with(&lang.copy_of("名")));
+        }
+    }
 
     #[test]
     fn sizes_are_short() {

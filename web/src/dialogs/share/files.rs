@@ -11,7 +11,7 @@ use web_sys::{Blob, Element};
 use crate::i18n::{InWords, Lang};
 use crate::platform::animation_frame;
 use crate::platform::files::{self, ReadError};
-use crate::storage::{ExportFile, FileError};
+use crate::session::is_cluster_file;
 
 /// The time per frame that may be spent on a trace, in milliseconds.
 const TRACE_MS: f64 = 8.0;
@@ -61,10 +61,9 @@ pub(super) async fn trace(
 pub(super) enum Unopened {
     /// The file could not be read.
     Unread(ReadError),
-    /// The file is an exported cluster.
-    Cluster,
-    /// The file is a recording, so the dialog passes it to the session and shows no error.
-    Recording,
+    /// The file is a recording or a cluster, so the dialog passes it to the session and shows no
+    /// error.
+    ForSession,
     /// The file has an unknown format.
     Nothing,
     /// The file is an invalid run or a damaged link.
@@ -77,8 +76,7 @@ impl InWords for Unopened {
     fn in_words(&self, lang: Lang) -> String {
         match self {
             Self::Unread(error) => error.in_words(lang),
-            Self::Cluster => lang.file_of_cluster().into(),
-            Self::Nothing | Self::Recording => lang.file_of_nothing().into(),
+            Self::Nothing | Self::ForSession => lang.file_of_nothing().into(),
             Self::Link(error) => error.in_words(lang),
             Self::Trace(error) => error.in_words(lang),
         }
@@ -90,9 +88,8 @@ pub(super) type Opened = (SharedRun, Option<String>);
 
 /// The text of a chosen file.
 pub(super) async fn text_of(file: &Blob) -> Result<String, Unopened> {
-    let bytes = files::read(file, TRACE_BYTES_MAX).await.map_err(Unopened::Unread)?;
-    if !matches!(ExportFile::decode(&bytes.into()), Err(FileError::NotOurs)) {
-        return Err(Unopened::Cluster);
+    if is_cluster_file(file).await {
+        return Err(Unopened::ForSession);
     }
     let text = files::read_text(file, TRACE_BYTES_MAX).await;
     text.and_then(|text| text.exact().map_err(ReadError::Text)).map_err(Unopened::Unread)
@@ -107,7 +104,7 @@ pub(super) async fn opened(
     should_continue: impl AsyncFn() -> bool,
 ) -> Result<Option<Opened>, Unopened> {
     if log_import::is_recording(text) {
-        return Err(Unopened::Recording);
+        return Err(Unopened::ForSession);
     }
     let mut lines = text.lines();
     let first = lines.next().unwrap_or_default();

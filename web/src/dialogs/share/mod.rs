@@ -69,13 +69,17 @@ pub(super) fn Share(props: &ShareProps) -> Html {
         })
     };
     let save_run = {
-        let (shared, said) = (shared.clone(), said.clone());
-        Callback::from(move |_: MouseEvent| match shared.to_file() {
-            Ok(text) => {
-                save_as(&shared, "json", &text);
-                said.set(lang.file_saved().into());
+        let (session, said) = (Rc::clone(&panel.session), said.clone());
+        let view = props.view_settings.to_map();
+        Callback::from(move |_: MouseEvent| {
+            let shared = session.shared(view.clone());
+            match shared.to_file() {
+                Ok(text) => {
+                    save_as(&shared, "json", &text);
+                    said.set(lang.file_saved().into());
+                }
+                Err(error) => said.set(lang.reason(&error).into()),
             }
-            Err(error) => said.set(lang.reason(&error).into()),
         })
     };
     let turn = {
@@ -91,7 +95,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     html! {
         <>
             <div class="window-body share" tabindex="0">
-                <p class="lead">{ lang.share_lead() }</p>
+                <p class="lead">{ lang.share_lead() }{ " " }{ lang.share_holds_all() }</p>
                 { match &*link {
                     Ok(link) => link_box(link, lang, &said),
                     Err(error) => html! {
@@ -258,7 +262,7 @@ fn open(panel: &PanelProps, said: &UseStateHandle<Html>) -> Callback<Event> {
                     }
                 }
                 Ok(None) => {}
-                Err(Unopened::Recording) => {
+                Err(Unopened::ForSession) => {
                     on.emit(UiAction::Recordings(RecordingAction::OpenFiles(vec![file])));
                 }
                 Err(error) => said.set(lang.file_refused(lang.reason(&error)).into()),

@@ -1,6 +1,7 @@
 //! Writes requests and values so that the console reads them back unchanged.
 
 use raft_sim::Op;
+use serde::{Deserialize, Serialize};
 
 use super::words::{ESCAPING_QUOTE, Signs, Words, starts_with_quote};
 use super::{ABSENT, GLOB, LineError, RANGE, end_of_prefix};
@@ -43,7 +44,7 @@ fn is_fragile(sign: char) -> bool {
     sign.is_control() || matches!(sign, '\u{a0}' | '\u{2028}' | '\u{2029}' | '\u{feff}')
 }
 
-fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     let is_plain = !text.is_empty()
         && text != ABSENT
         && !text.starts_with('@')
@@ -76,7 +77,7 @@ fn escaped(text: &str) -> String {
 
 /// A value in a text area. That turns each carriage return into a line feed, so a value with one is
 /// edited as a quoted word.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct EditedValue {
     pub(crate) text: String,
     pub(crate) is_escaped: bool,

@@ -13,8 +13,9 @@ mod words;
 
 use raft_sim::{Command, Op, ScenarioError};
 
-pub(crate) use self::format::{EditedValue, line_of, put_line};
+pub(crate) use self::format::{EditedValue, line_of, put_line, quoted};
 use self::words::{Signs, Word, Words, half_width};
+use crate::model::request_keys::keys_of;
 
 /// The most commands in one paste.
 pub(crate) const LINES_MAX: usize = 10_000;
@@ -110,6 +111,8 @@ pub(crate) enum LineError {
     Ambiguous(String),
     /// An option of etcdctl, such as `--prefix`.
     UnknownOption(String),
+    /// This word of a `delete` is a range, and also the name of a key.
+    KeyOrRange(String),
     Invalid(ScenarioError),
     TooLong,
 }
@@ -162,6 +165,33 @@ pub(crate) fn parse(
         rest = after;
     }
     Ok(commands)
+}
+
+/// Refuses to delete a range whose word is also a key: one that `is_key` knows, or that one of the
+/// commands names. `put` and `get` read such a word as one key.
+pub(crate) fn check_ranges(
+    commands: &[NumberedCommand],
+    is_key: impl Fn(&str) -> bool,
+) -> Result<(), (usize, LineError)> {
+    let requests = || {
+        commands.iter().filter_map(|numbered| match &numbered.command {
+            Command::Request { op, .. } => Some((numbered.line, op)),
+            _ => None,
+        })
+    };
+    let named: Vec<_> =
+        requests().flat_map(|(_, op)| keys_of(op)).filter(|key| key.contains(RANGE)).collect();
+    for (line, op) in requests() {
+        let parts = if let Op::Batch { ops } = op { ops } else { std::slice::from_ref(op) };
+        for part in parts {
+            let Op::DeleteRange { start, end } = part else { continue };
+            let word = format!("{start}{RANGE}{end}");
+            if named.contains(&word.as_str()) || is_key(&word) {
+                return Err((line, LineError::KeyOrRange(word)));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The command that is being typed, and the number of its arguments that have begun.

@@ -173,3 +173,15 @@ proptest! {
         prop_assert_eq!(request(&format!("put k {open}{value}{close}")), Ok((put("k", &value), None)));
     }
 }
+
+#[test]
+fn a_range_that_is_also_a_key_is_not_deleted() {
+    let refused_line = |text| {
+        let commands = parse(text, Sender { client: 0, to: None, peers: 5 }).unwrap();
+        check_ranges(&commands, |key| key == "notes..old").err().map(|(line, _)| line)
+    };
+    assert_eq!(refused_line("delete notes..old"), Some(1));
+    assert_eq!(refused_line("batch get a; del notes..old"), Some(1));
+    assert_eq!(refused_line("put ../a 1\ndelete ../a"), Some(2));
+    assert_eq!(refused_line("delete 'notes..old'\ndelete notes..p"), None);
+}

@@ -57,6 +57,11 @@ impl<'a> Replica<'a> {
         self.kv.len() - self.kv.range(&[], &start).chain(self.kv.range(&end, &[0xff])).count()
     }
 
+    /// Counts the keys that `other` lacks, or holds with another value.
+    pub(crate) fn keys_lost_in(&self, other: &Self) -> usize {
+        self.keys().filter(|key| self.get(key) != other.get(key)).count()
+    }
+
     fn has_entry(&self, id: EntryId) -> bool {
         term_at(self.node, id.index) == Some(id.term)
     }

@@ -9,8 +9,9 @@ use raft_sim::{Command, Op, Request, World};
 
 use super::Simulation;
 use super::request_saves::RequestSaves;
+use crate::model::replicas::Replicas;
 
-/// A read on a copy blocks the page, so it gives up after this many events.
+/// Reads on a copy block the page, so they give up after this many events.
 const READ_EVENTS_MAX: usize = 200_000;
 
 impl Simulation {
@@ -33,6 +34,25 @@ impl Simulation {
         }
     }
 
+    /// If keeping the shown branch would replace a saved one: the id of that one, and the number of
+    /// its keys that would go or change.
+    pub fn replaced_by_keeping(&self) -> Option<(u64, usize)> {
+        (self.saved && self.is_on_side_branch()).then(|| {
+            let kept = self.kept_timeline();
+            let both =
+                Replicas::of(kept.head_world()).zip(Replicas::of(self.timeline.head_world()));
+            (self.kept_branch, both.map_or(0, |(old, new)| old.newest.keys_lost_in(&new.newest)))
+        })
+    }
+
+    /// A copy of the timeline, at the end of the kept branch.
+    pub(super) fn kept_timeline(&self) -> Timeline {
+        let mut timeline = self.timeline.clone();
+        // The kept branch cannot be removed, so it exists.
+        let _ = timeline.switch(self.kept_branch);
+        timeline
+    }
+
     /// Pauses. From a side branch, goes to the end of the kept branch.
     pub fn return_to_kept_branch(&mut self) {
         self.set_running(false);
@@ -47,27 +67,32 @@ impl Simulation {
         std::iter::successors(Some(self.kept_branch), parent).all(|needed| needed != id)
     }
 
-    /// Removes a side branch and all branches that start from it.
-    pub fn remove_branch(&mut self, id: u64) -> Result<(), TimelineError> {
-        match self.can_remove_branch(id) {
-            true => self.timeline.remove(id, true),
-            false => Err(TimelineError::ReadOnly),
+    /// Removes a side branch and all branches that start from it, and returns them.
+    pub fn remove_branch(&mut self, id: u64) -> Result<Vec<Branch>, TimelineError> {
+        if !self.can_remove_branch(id) {
+            return Err(TimelineError::ReadOnly);
         }
+        let mut removed = self.timeline.branches().to_vec();
+        self.timeline.remove(id, true)?;
+        removed.retain(|branch| self.branch(branch.id()).is_none());
+        Ok(removed)
     }
 
-    /// Sends a request to a copy of the shown moment, and runs the copy until the request ends.
-    pub fn request_on_copy(&self, command: Command) -> Result<Option<Request>, TimelineError> {
-        let Command::Request { client, .. } = command else { return Ok(None) };
+    /// Sends requests to a copy of the shown moment, each when the one before it has ended.
+    pub fn requests_on_copy(&self, commands: &[Command]) -> Result<Vec<Request>, TimelineError> {
         let mut copy = Timeline::new(self.world().clone());
-        copy.apply(command)?;
-        let id = last_request_of(copy.world(), client);
-        let is_open = |world: &World| world.request(id).is_some_and(|it| it.outcome.is_none());
-        for _ in 0..READ_EVENTS_MAX {
-            if !is_open(copy.world()) || !copy.step() {
-                break;
+        let (mut requests, mut events_left) = (Vec::new(), READ_EVENTS_MAX);
+        for command in commands {
+            let Command::Request { client, .. } = *command else { continue };
+            copy.apply(command.clone())?;
+            let id = last_request_of(copy.world(), client);
+            let is_open = |world: &World| world.request(id).is_some_and(|it| it.outcome.is_none());
+            while events_left > 0 && is_open(copy.world()) && copy.step() {
+                events_left -= 1;
             }
+            requests.extend(copy.world().request(id).cloned());
         }
-        Ok(copy.world().request(id).cloned())
+        Ok(requests)
     }
 
     /// Sets the workloads of the kept branch aside while a side branch is shown. One that starts
@@ -80,7 +105,7 @@ impl Simulation {
         }
     }
 
-    fn branch(&self, id: u64) -> Option<&Branch> {
+    pub(super) fn branch(&self, id: u64) -> Option<&Branch> {
         self.timeline.branches().iter().find(|branch| branch.id() == id)
     }
 }
@@ -144,9 +169,33 @@ mod tests {
     }
 
     #[test]
-    fn a_read_on_a_copy_sees_the_past() {
-        let read = in_the_past().request_on_copy(Command::request(Op::Get { key: "k".into() }));
-        let old = Outcome::Done(Reply::Value(Some("old".into())));
-        assert_eq!(read.unwrap().unwrap().outcome, Some(old));
+    fn reads_on_a_copy_see_the_past() {
+        let get = Command::request(Op::Get { key: "k".into() });
+        let reads = in_the_past().requests_on_copy(&[get.clone(), get]).unwrap();
+        let old = Some(Outcome::Done(Reply::Value(Some("old".into()))));
+        assert_eq!(reads.into_iter().map(|it| it.outcome).collect::<Vec<_>>(), [old.clone(), old]);
+    }
+
+    #[test]
+    fn keeping_counts_the_keys_that_it_replaces() {
+        let mut simulation = in_the_past();
+        assert_eq!(simulation.replaced_by_keeping(), None);
+        simulation.leave_future();
+        assert_eq!(simulation.replaced_by_keeping(), Some((1, 1)));
+        put(&mut simulation, "new");
+        assert_eq!(simulation.replaced_by_keeping(), Some((1, 0)));
+    }
+
+    #[test]
+    fn a_removed_branch_comes_back_beside_a_newer_one() {
+        let mut simulation = in_the_past();
+        put(&mut simulation, "other");
+        let digest = simulation.world().digest();
+        let removed = simulation.remove_branch(2).unwrap();
+        simulation.timeline.fork().unwrap();
+        raft_sim::internal::restore_branches(&mut simulation.timeline, removed);
+        assert_eq!(simulation.timeline.branch().id(), 3);
+        simulation.timeline.switch(2).unwrap();
+        assert_eq!(simulation.world().digest(), digest);
     }
 }

@@ -4,9 +4,10 @@ use bytes::Bytes;
 use raft_sim::Reply;
 use yew::prelude::*;
 
-use super::key_editor::{KeyEditor, unsent_value};
+use super::key_editor::KeyEditor;
 use super::keys_model::{KeyLine, TableView, text};
 use super::open_key::open_key;
+use super::unsent::{FormId, restorations};
 use crate::i18n::Lang;
 use crate::model::console::EditedValue;
 use crate::model::fitted_text::{columns_of, fitted_value, one_line};
@@ -33,12 +34,14 @@ const KEY_END: usize = 6;
 pub(super) struct KeyRowsProps {
     pub(super) view: PtrEq<TableView>,
     pub(super) row_px: f64,
+    /// A change opens the form of a text that has come back.
+    pub(super) restorations: u64,
     pub(super) panel: PanelProps,
 }
 
 #[component]
 pub(super) fn KeyRows(props: &KeyRowsProps) -> Html {
-    let KeyRowsProps { view, row_px, panel } = props;
+    let KeyRowsProps { view, row_px, panel, .. } = props;
     let lang = panel.lang;
     let edited = use_state(|| None::<EditedValue>);
     let editor = edited.setter();
@@ -169,8 +172,8 @@ fn details(
     panel: &PanelProps,
 ) -> Html {
     let editor = edited.setter();
-    let Some(value) = (**edited).clone().or_else(|| unsent_value(panel, Some(&text(&line.key))))
-    else {
+    let unsent = || Some(FormId::of(&panel.session, Some(&text(&line.key))).text()?.value);
+    let Some(value) = (**edited).clone().or_else(unsent) else {
         let value = line.row.value.clone().or(line.row.deleted.clone()).unwrap_or_default();
         let on_edit = deferred_callback(move |_| {
             editor.set(Some(EditedValue::of(&text(&value))));
@@ -182,7 +185,7 @@ fn details(
         editor.set(None);
         focus_after_render(".keys-table .open .key-row button");
     };
-    html! { <Deferred<KeyEditor> panel={panel.clone()} name={Some(text(&line.key))} {value} {on_close} /> }
+    html! { <Deferred<KeyEditor> panel={panel.clone()} name={Some(text(&line.key))} {value} restorations={restorations()} {on_close} /> }
 }
 
 fn mark(holding: Holding, is_down: bool) -> Html {

@@ -11,6 +11,7 @@ use super::key_rows::{KeyRows, legend};
 use super::keys_model::{TableModel, TableView, text};
 use super::paste_model::paste_of;
 use super::requests_model::last_of_user;
+use super::unsent::restorations;
 use crate::model::replicas::KeyList;
 use crate::model::request_keys::keys_of;
 use crate::ui::{PanelProps, Selection, use_view};
@@ -79,7 +80,7 @@ pub(super) fn use_key_table(panel: &PanelProps) -> KeyTable {
                 class="key-window" ref={element} onscroll={on_window(&changes, |window, _| window.scrolled())}
                 onkeydown={on_window(&changes, |window, event| window.key(&event))}
             >
-                <Deferred<KeyRows> view={view.clone()} {row_px} panel={panel.clone()} />
+                <Deferred<KeyRows> view={view.clone()} {row_px} restorations={restorations()} panel={panel.clone()} />
                 if view.rows == 0 { <p class="hint">{ empty }</p> }
             </div>
             { legend(lang) }

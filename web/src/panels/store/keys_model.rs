@@ -8,6 +8,7 @@ use raft_sim::{World, sorting};
 use crate::model::console::put_line;
 use crate::model::fitted_text::columns_of;
 use crate::model::replicas::{Holders, KeyList, KeyRow, Replicas, Versions};
+use crate::model::request_keys::keys_of;
 use crate::model::simulation::Simulation;
 
 /// A wider key widens the column of keys.
@@ -110,6 +111,18 @@ fn is_long(key: &[u8]) -> bool {
 
 pub(super) fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
+}
+
+/// The value that a key has, or will have once the writes in the leader's log are applied.
+pub(super) fn present_value(world: &World, key: &str) -> Option<Bytes> {
+    let row = Replicas::of(world)?.row(key.as_bytes());
+    row.pending.map_or(row.value, |write| write.value)
+}
+
+/// Returns true if the store has the key, or a recent request has named it.
+pub(super) fn is_known_key(world: &World, key: &str) -> bool {
+    present_value(world, key).is_some()
+        || world.requests().any(|request| keys_of(&request.op).any(|named| named == key))
 }
 
 /// A `put` for each key that passes the filter.

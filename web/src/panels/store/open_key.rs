@@ -5,12 +5,15 @@ use raft_core::EntryId;
 use raft_sim::{Command, Op, Reply};
 use yew::prelude::*;
 
-use super::keys_model::{KeyLine, text};
+use super::keys_model::{KeyLine, present_value, text};
 use crate::i18n::{Lang, capital};
+use crate::model::entry_text::shortened;
 use crate::model::fitted_text::columns_of;
 use crate::model::replicas::{Holders, Lag};
+use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction};
+use crate::widgets::deferred::deferred_callback;
 use crate::widgets::phrase::phrase;
 
 /// The row itself may have cut a key that is longer than this.
@@ -52,13 +55,35 @@ pub(super) fn open_key(line: &KeyLine, on_edit: Callback<MouseEvent>, panel: &Pa
             </dl>
             <div class="key-acts">
                 <button class="soft" onclick={on_edit}>{ lang.edit_key() }</button>
-                <button class="soft" onclick={sends(Op::Delete { key: key.clone() }, None)}>{ lang.delete_key() }</button>
+                <button class="soft" onclick={deletes(key.clone(), panel)}>{ lang.delete_key() }</button>
                 if let Some(&peer) = lagging.and_then(|it| it.peers.first()) {
                     <button class="main read-there" onclick={sends(Op::Get { key }, Some(peer))}>{ lang.read_at_peer(peer) }</button>
                 }
             </div>
         </>
     }
+}
+
+/// The Undo is a `cas`, so that it replaces no value that was written meanwhile.
+fn deletes(key: String, panel: &PanelProps) -> Callback<MouseEvent> {
+    let (session, on) = (panel.session.clone(), panel.on.clone());
+    deferred_callback(move |_| {
+        let request = |op| UiAction::Act(SessionAction::Command(Command::request(op)));
+        // In the past, the saved run keeps the key.
+        let loses = |now: &Simulation| !now.is_in_the_past() && now.world().violation().is_none();
+        let value = session.read(|now| present_value(now.world(), &key).filter(|_| loses(now)));
+        if let Some(value) =
+            value.filter(|_| session.simulates_plain_run() && !session.is_observing())
+        {
+            let put_back = Op::Cas { key: key.clone(), expected: None, new: Some(text(&value)) };
+            let (name, on) = (shortened(&key, 2 * KEY_ROOM), on.clone());
+            session.offer_undo_in_run(
+                move |lang| lang.key_was_deleted(&name),
+                move |_| on.emit(request(put_back)),
+            );
+        }
+        on.emit(request(Op::Delete { key: key.clone() }));
+    })
 }
 
 fn group(

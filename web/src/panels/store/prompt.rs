@@ -6,10 +6,12 @@ use raft_sim::timeline::workload::CLIENTS_MAX;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
+use super::keys_model::is_known_key;
 use super::sending::send;
 use super::sent_lines::SentLines;
+use super::unsent::{console_text, set_console_text};
 use crate::i18n::Lang;
-use crate::model::console::{Sender, Verb, begun, parse};
+use crate::model::console::{Sender, Verb, begun, check_ranges, parse};
 use crate::session::SessionAction;
 use crate::ui::{DrawerState, PanelProps, UiAction};
 use crate::widgets::deferred::deferred_callback;
@@ -22,9 +24,8 @@ const ROWS_MAX: usize = 4;
 const INPUT_METHOD: u32 = 229;
 
 thread_local! {
-    // These outlive the tool, which closes whenever the user looks at a peer or an entry.
+    // This outlives the tool, which closes whenever the user looks at a peer or an entry.
     static SENT: RefCell<SentLines> = RefCell::default();
-    static UNSENT: RefCell<String> = RefCell::default();
 }
 
 #[derive(Clone, Properties, PartialEq)]
@@ -138,14 +139,14 @@ impl Input {
     }
 
     fn restore(&self) {
-        let unsent = UNSENT.take();
+        let unsent = console_text();
         if !unsent.is_empty() {
             self.set_text(&unsent);
         }
     }
 
     fn changed(&self) {
-        UNSENT.set(self.text());
+        set_console_text(self.text());
         self.note.set(Html::default());
     }
 
@@ -159,15 +160,28 @@ impl Input {
         area.set_scroll_top(area.scroll_height() / (lines(&area.value()) + 1) * lines(before));
     }
 
-    /// Shows an example, and selects its last word, which most users want to change.
+    /// Puts the verb before the typed text. Without such a text, shows an example and selects its
+    /// last word, which most users want to change.
     fn offer(&self, verb: Verb) {
-        self.set_text(verb.example());
-        let (before, last) =
-            verb.example().split_at(verb.example().rfind(' ').map_or(0, |at| at + 1));
-        self.select(before, last);
+        let typed = self.text();
         if verb == Verb::Help {
-            self.submit();
+            self.select(&typed, "");
+            self.show_help();
+        } else if verb.name().starts_with(typed.trim()) {
+            self.set_text(verb.example());
+            let (before, last) =
+                verb.example().split_at(verb.example().rfind(' ').map_or(0, |at| at + 1));
+            self.select(before, last);
+        } else {
+            let line = format!("{} {typed}", verb.name());
+            self.set_text(&line);
+            self.select(&line, "");
         }
+    }
+
+    fn show_help(&self) {
+        self.panel.on.emit(UiAction::SetDrawer(DrawerState::Full));
+        self.note.set(help(self.panel.lang));
     }
 
     fn key(&self, event: &KeyboardEvent) {
@@ -196,8 +210,7 @@ impl Input {
         let text = self.text();
         if matches!(begun(&text), Some((Verb::Help, _))) {
             self.set_text("");
-            self.panel.on.emit(UiAction::SetDrawer(DrawerState::Full));
-            return self.note.set(help(self.panel.lang));
+            return self.show_help();
         }
         match self.run(&text) {
             Ok(()) => self.set_text(""),
@@ -207,7 +220,11 @@ impl Input {
 
     fn run(&self, text: &str) -> Result<(), String> {
         let lang = self.panel.lang;
-        let mut commands = parse(text, self.sender).map_err(|(line, why)| {
+        let is_key = |key: &str| self.panel.session.read(|now| is_known_key(now.world(), key));
+        let parsed = parse(text, self.sender);
+        let checked =
+            parsed.and_then(|commands| check_ranges(&commands, is_key).map(|()| commands));
+        let mut commands = checked.map_err(|(line, why)| {
             if !text.trim().contains('\n') {
                 return lang.line_error(&why);
             }

@@ -20,6 +20,10 @@ pub(super) fn send(panel: &PanelProps, action: SessionAction) -> Result<(), Stri
     {
         return Err(lang.paste_is_running().into());
     }
+    match &action {
+        SessionAction::Paste(lines) => session.note_typed(lines.iter().map(|line| &line.command)),
+        action => session.note_typed(action.commands().iter()),
+    }
     panel.on.emit(UiAction::Act(action));
     Ok(())
 }

@@ -3,7 +3,7 @@
 
 use yew::prelude::*;
 
-use super::{YourRaftContext, button, paragraph, text_area};
+use super::{YourRaftContext, area_of, button, paragraph, text_area};
 use crate::lessons::{Lesson, lessons_for_output};
 use crate::model::simulation::Simulation;
 use crate::ui::UiAction;
@@ -46,7 +46,7 @@ impl YourRaftContext<'_> {
         let typed = self.sets(|choices, output| choices.output = Some(output));
         html! {
             <>
-                { text_area(lang.tool_test_output(), SAMPLE_OUTPUT, output, &typed) }
+                { text_area(lang.tool_test_output(), SAMPLE_OUTPUT, output, typed.reform(|event| area_of(&event).value())) }
                 <p role="status">{ verdict }</p>
                 { lesson_links(&lessons, self.panel) }
             </>

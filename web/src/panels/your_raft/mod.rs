@@ -129,14 +129,16 @@ fn paragraph(text: &str) -> Html {
     html! { <p>{ phrase(text, |code| html! { <code>{ code }</code> }) }</p> }
 }
 
+fn area_of(event: &InputEvent) -> HtmlTextAreaElement {
+    event.target_unchecked_into()
+}
+
 fn text_area(
     label: &'static str,
     hint: &'static str,
     value: String,
-    on: &Callback<String>,
+    oninput: Callback<InputEvent>,
 ) -> Html {
-    let oninput =
-        on.reform(|event: InputEvent| event.target_unchecked_into::<HtmlTextAreaElement>().value());
     html! {
         <textarea class="field" aria-label={label} placeholder={hint} spellcheck="false" {value} {oninput} />
     }

@@ -7,7 +7,7 @@ use raft_sim::internal::{draft_pattern, without_colours};
 use raft_sim::log_import::{LineMeaning, Patterns};
 use yew::prelude::*;
 
-use super::{YourRaftContext, button, manual_link, text_area};
+use super::{YourRaftContext, area_of, button, manual_link, text_area};
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
 use crate::platform::files;
@@ -89,6 +89,13 @@ fn row(line: &str, meaning: &LineMeaning, session: &Rc<Session>, lang: Lang) -> 
     html! { <li {class}>{ for add }{ line }<b>{ meaning }</b></li> }
 }
 
+/// A phone's keyboard inserts the clipboard as if it were typed, but all at once.
+fn is_paste(event: &InputEvent) -> bool {
+    let has_words = event.data().is_some_and(|text| text.trim().contains(' '));
+    matches!(event.input_type().as_str(), "insertFromPaste" | "insertFromDrop")
+        || has_words && !event.is_composing()
+}
+
 impl YourRaftContext<'_> {
     /// Returns two parts of the page: the button that opens the log as a recording, and the editor
     /// of patterns.
@@ -99,8 +106,8 @@ impl YourRaftContext<'_> {
         preview.update(session, &patterns, lang, self.choices.hides_understood);
         let has_log = !log.files.is_empty();
         let (pasted, typed) = self.inputs(has_log);
-        let paste = text_area(lang.paste_log(), lang.paste_log(), String::new(), &pasted);
-        let editor = text_area(lang.patterns_label(), SAMPLE_PATTERNS, patterns.clone(), &typed);
+        let paste = text_area(lang.paste_log(), lang.paste_log(), String::new(), pasted);
+        let editor = text_area(lang.patterns_label(), SAMPLE_PATTERNS, patterns.clone(), typed);
         let save = Callback::from(move |_| {
             files::save_bytes("raft.patterns", patterns.as_bytes());
         });
@@ -135,23 +142,27 @@ impl YourRaftContext<'_> {
 
     /// The callbacks of the field for a log and of the editor. Without a log, the editor takes one,
     /// too.
-    fn inputs(&self, has_log: bool) -> (Callback<String>, Callback<String>) {
+    fn inputs(&self, has_log: bool) -> (Callback<InputEvent>, Callback<InputEvent>) {
         let session = Rc::clone(&self.panel.session);
         let pasted =
             self.panel.on.reform(|text| UiAction::Recordings(RecordingAction::OpenPasted(text)));
         let open_pasted = pasted.clone();
-        let typed = Callback::from(move |text: String| {
+        let typed = Callback::from(move |event: InputEvent| {
+            let text = area_of(&event).value();
             let is_log = !has_log && !text.contains("{peer}") && text.trim().lines().count() > 1;
-            if is_log && !text.starts_with('#') {
+            if is_log && is_paste(&event) && !text.starts_with('#') {
                 open_pasted.emit(text);
             } else {
                 session.set_patterns(text);
             }
         });
         // A key that is pressed in this field must not replace the log.
-        let pasted = Callback::from(move |text: String| {
-            if text.trim().contains(' ') {
-                pasted.emit(text);
+        let pasted = Callback::from(move |event: InputEvent| {
+            let area = area_of(&event);
+            if is_paste(&event) && area.value().trim().contains(' ') {
+                pasted.emit(area.value());
+            } else if !event.is_composing() {
+                area.set_value("");
             }
         });
         (pasted, typed)

@@ -1,6 +1,7 @@
 //! Reads recordings, etcd's traces, plain logs and their patterns from files.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use raft_sim::internal::verdict::Failure;
 use raft_sim::internal::{Run, runs_in, translate_logs};
@@ -14,7 +15,7 @@ use super::plain_log::PlainLog;
 use super::{EXAMPLE, Session};
 use crate::platform::files::{self, ReadError};
 use crate::platform::wait;
-use crate::session::{SessionAction, unix_time_ms};
+use crate::session::{SessionAction, is_cluster_file, unix_time_ms};
 use crate::storage::StoredRecording;
 
 /// The maximum file size. It is enough for about two million events.
@@ -32,9 +33,13 @@ const PASTED: &str = "pasted.log";
 pub(super) type TextFile = (String, String);
 
 impl Session {
-    pub(super) async fn open_files(&self, files: &[File]) {
+    pub(super) async fn open_files(self: &Rc<Self>, files: &[File]) {
         let mut texts = Vec::new();
         for file in files {
+            if is_cluster_file(file).await {
+                self.import_and_open(file).await;
+                continue;
+            }
             match self.read_text(file).await {
                 Ok(text) => texts.push((file.name(), text)),
                 Err(why) => self.tell(RecordingNotice::Refused(file.name(), why)),

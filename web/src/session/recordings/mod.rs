@@ -190,7 +190,7 @@ impl Session {
         }
         self.recordings.remove(id);
         if self.shown_recording().is_some_and(|shown| shown.id == *id) {
-            self.return_to_own_run();
+            self.return_to_previous_run();
         }
     }
 

@@ -1,5 +1,7 @@
 //! Opens the files that were given to `raft-sim open`. `sim/src/cli/open/site.rs` serves them.
 
+use std::rc::Rc;
+
 use js_sys::Array;
 use serde::Deserialize;
 use web_sys::File;
@@ -21,7 +23,7 @@ struct List {
 
 impl Session {
     /// Loads the files that `key` unlocks, and opens them as if the user had dropped them.
-    pub(super) async fn open_served(&self, key: &str) {
+    pub(super) async fn open_served(self: &Rc<Self>, key: &str) {
         let Some((files, plays_log)) = load(key).await else {
             return self.tell(RecordingNotice::NotServed);
         };

@@ -1,0 +1,126 @@
+//! Remembers where the user has written to the store, to tell what the end of a run would lose.
+//!
+//! Faults do not count, and neither do the writes of a link, a lesson or a workload.
+
+use raft_sim::Command;
+
+use super::Simulation;
+
+#[derive(Clone, Copy)]
+pub(super) struct OwnWrite {
+    branch: u64,
+    event: u64,
+    request: u64,
+    /// True if the database had the write when saving stopped.
+    was_saved: bool,
+}
+
+pub(crate) fn writes_to_store(command: &Command) -> bool {
+    matches!(command, Command::Request { op, .. } if op.is_write() && !op.is_admin())
+}
+
+impl Simulation {
+    /// Notes the commands that were just applied.
+    pub(super) fn note_own_writes(&mut self, commands: &[Command]) {
+        let write = OwnWrite {
+            branch: self.timeline.branch().id(),
+            event: self.world().events_handled(),
+            request: self.world().last_request(),
+            was_saved: false,
+        };
+        self.own_writes.extend(commands.iter().filter(|it| writes_to_store(it)).map(|_| write));
+    }
+
+    pub(super) fn note_end_of_saving(&mut self) {
+        for at in 0..self.own_writes.len() {
+            let write = self.own_writes[at];
+            self.own_writes[at].was_saved =
+                self.is_in_branch(write, self.kept_branch) && !self.saves.is_awaited(write.request);
+        }
+    }
+
+    pub(crate) fn own_write_count(&self) -> usize {
+        self.own_writes.len()
+    }
+
+    /// Counts the user's writes that exist only in memory, on all branches.
+    pub(crate) fn unsaved_writes(&self) -> usize {
+        let is_saved = |write: OwnWrite| match self.saved {
+            true => self.is_in_branch(write, self.kept_branch),
+            false => write.was_saved,
+        };
+        self.own_writes
+            .iter()
+            .filter(|it| self.branch(it.branch).is_some() && !is_saved(**it))
+            .count()
+    }
+
+    /// Call this if this new run replays the shown branch of `earlier`, and takes its place.
+    pub(crate) fn take_over_writes(&mut self, earlier: &mut Self) {
+        let (shown, branch) = (earlier.timeline.branch().id(), self.kept_branch);
+        for write in std::mem::take(&mut earlier.own_writes) {
+            match earlier.is_in_branch(write, shown) {
+                true => self.own_writes.push(OwnWrite { branch, event: 0, ..write }),
+                false => earlier.own_writes.push(write),
+            }
+        }
+    }
+
+    /// Returns true if the write is part of the history of the branch `id`.
+    fn is_in_branch(&self, write: OwnWrite, mut id: u64) -> bool {
+        let mut last_event = u64::MAX;
+        while id != write.branch {
+            let fork = self.branch(id).and_then(|branch| branch.parent().zip(branch.forked_at()));
+            let Some((parent, moment)) = fork else { return false };
+            (id, last_event) = (parent, last_event.min(moment.events));
+        }
+        write.event <= last_event
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raft_sim::{Op, Scenario};
+
+    use super::*;
+
+    fn run() -> Simulation {
+        Simulation::new(&Scenario::new(1), false).unwrap()
+    }
+
+    fn put(simulation: &mut Simulation) {
+        let put = Op::Put { key: "k".into(), value: "v".into() };
+        simulation.apply_own(&[Command::request(put)]).unwrap();
+        simulation.step(600);
+    }
+
+    #[test]
+    fn faults_and_reads_are_no_loss() {
+        let mut simulation = run();
+        let get = Command::request(Op::Get { key: "k".into() });
+        simulation.apply_own(&[Command::Heal, get]).unwrap();
+        assert_eq!(simulation.unsaved_writes(), 0);
+    }
+
+    #[test]
+    fn writes_are_unsaved_off_the_kept_branch_and_after_saving_has_stopped() {
+        let mut simulation = run();
+        let _everything = simulation.start_saving(0);
+        put(&mut simulation);
+        let between = simulation.timeline.moment();
+        (0..2).for_each(|_| put(&mut simulation));
+        assert_eq!(simulation.unsaved_writes(), 0);
+        simulation.timeline.go_to(between);
+        put(&mut simulation);
+        assert_eq!(simulation.unsaved_writes(), 1);
+        simulation.keep_branch();
+        assert_eq!(simulation.unsaved_writes(), 2);
+        simulation.stop_saving();
+        put(&mut simulation);
+        assert_eq!(simulation.unsaved_writes(), 3);
+
+        let mut replay = run();
+        replay.take_over_writes(&mut simulation);
+        assert_eq!([replay.unsaved_writes(), simulation.unsaved_writes()], [1, 2]);
+    }
+}

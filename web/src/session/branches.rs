@@ -1,0 +1,54 @@
+//! Keeps and removes branches. Both destroy work, so both offer an Undo.
+
+use raft_sim::internal::restore_branches;
+use raft_sim::timeline::TimelineError;
+
+use super::{Session, SessionAction};
+use crate::model::simulation::Simulation;
+
+impl Session {
+    pub(super) fn keep_branch(&self) {
+        let replaced = self.read(Simulation::replaced_by_keeping);
+        self.simulation.borrow_mut().keep_branch();
+        let Some((old_branch, keys)) = replaced else { return };
+        let writes = self.read(Simulation::own_write_count);
+        self.offer_undo_in_run(
+            move |lang| lang.run_replaced(keys),
+            move |session| session.keep_again(old_branch, writes),
+        );
+    }
+
+    /// `writes` is the number of the user's writes at the time when the branch was replaced.
+    fn keep_again(&self, branch: u64, writes: usize) {
+        if !self.show_restored_branch(branch) {
+            return;
+        }
+        match self.read(Simulation::own_write_count) == writes {
+            true => self.simulation.borrow_mut().keep_branch(),
+            false => self.keep_branch(),
+        }
+    }
+
+    pub(super) fn remove_branch(&self, id: u64) -> Result<(), TimelineError> {
+        let shown = self.read(|now| now.timeline().branch().id());
+        let removed = self.simulation.borrow_mut().remove_branch(id)?;
+        let (count, was_shown) = (removed.len(), removed.iter().any(|branch| branch.id() == shown));
+        self.offer_undo_in_run(
+            move |lang| lang.branches_removed(count),
+            move |session| {
+                restore_branches(session.simulation.borrow_mut().timeline_mut(), removed);
+                if was_shown {
+                    session.show_restored_branch(shown);
+                }
+            },
+        );
+        Ok(())
+    }
+
+    fn show_restored_branch(&self, id: u64) -> bool {
+        // An open dialog, such as Share, must not go on describing the other branch.
+        self.count_run();
+        self.forget_past_reads();
+        self.navigate(SessionAction::SwitchBranch(id)).is_ok()
+    }
+}

@@ -1,0 +1,112 @@
+//! Exports and imports clusters as files.
+//!
+//! A saved cluster is always read from its database, because another tab may have written to it.
+
+use std::rc::Rc;
+
+use bytes::Bytes;
+use web_sys::Blob;
+
+use super::{NoticeKind, OpenOptions, Session, unix_time_ms};
+use crate::i18n::Lang;
+use crate::model::simulation::{LoadError, Simulation};
+use crate::platform::files::{self, ReadError};
+use crate::storage::{
+    BYTES_MAX, ClusterList, ClusterListError, ExportFile, FILE_BYTES_MAX, StoredData,
+};
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum ImportError {
+    Unread(ReadError),
+    NotStarted(LoadError),
+    NotAdded(ClusterListError),
+}
+
+impl ImportError {
+    pub(crate) fn text(&self, lang: Lang) -> String {
+        match self {
+            Self::Unread(error) => lang.file_refused(lang.reason(error)),
+            Self::NotStarted(error) => lang.file_refused(lang.reason(error)),
+            Self::NotAdded(error) => error.text(lang),
+        }
+    }
+}
+
+impl Session {
+    pub(crate) async fn export_saved(cluster: u64) -> Result<(), ClusterListError> {
+        download(&ClusterList::default().export(cluster).await?, &file_stem(cluster))
+    }
+
+    /// Exports the shown branch of the run in memory.
+    pub(crate) fn export_shown_run(&self) -> Result<(), ClusterListError> {
+        download(&self.file_of(String::new(), self.read(Simulation::stored_data)), "run")
+    }
+
+    /// Exports a cluster that can no longer be saved, from memory if this tab still has all of it.
+    pub(crate) async fn rescue(&self, cluster: u64) {
+        let exported =
+            if self.has_lost_disk_of(cluster) && !self.with_saved_run(|run| run.is_damaged()) {
+                let contents = self.with_saved_run(|run| run.kept_data());
+                download(&self.file_of(self.cluster_name(), contents), &file_stem(cluster))
+            } else {
+                Self::export_saved(cluster).await
+            };
+        if let Err(error) = exported {
+            self.show_notice_about(NoticeKind::NotExported(error), cluster);
+        }
+    }
+
+    fn file_of(&self, name: String, contents: StoredData) -> ExportFile {
+        ExportFile {
+            name,
+            contents: StoredData { position: self.position_at_opening(), ..contents },
+        }
+    }
+
+    /// Adds a file as a saved cluster, and returns its number. A cluster that is too large to save
+    /// is shown in memory instead.
+    pub(crate) async fn import(&self, file: &Blob) -> Result<Option<u64>, ImportError> {
+        let bytes = files::read(file, FILE_BYTES_MAX).await.map_err(ImportError::Unread)?;
+        let file = ExportFile::decode(&Bytes::from(bytes));
+        let file = file.map_err(|error| ImportError::NotAdded(error.into()))?;
+        let started = Simulation::load(&file.contents, true).map_err(ImportError::NotStarted)?;
+        if let Some(run) = started.filter(|_| file.contents.bytes() > BYTES_MAX) {
+            self.replace_in_memory(run);
+            self.show_notice(NoticeKind::TooLargeToSave);
+            return Ok(None);
+        }
+        let added = ClusterList::default().import(&file, unix_time_ms()).await;
+        let id = added.map_err(ImportError::NotAdded)?.id;
+        self.ask_to_keep_storage();
+        Ok(Some(id))
+    }
+
+    pub(super) async fn import_and_open(self: &Rc<Self>, file: &Blob) {
+        match self.import(file).await {
+            Ok(Some(cluster)) => self.open_cluster(cluster, OpenOptions::default()).await,
+            Ok(None) => {}
+            Err(error) => self.show_notice(NoticeKind::NotImported(error)),
+        }
+    }
+}
+
+/// Returns true if the file begins like an exported cluster.
+pub(crate) async fn is_cluster_file(file: &Blob) -> bool {
+    const START_BYTES: i32 = 64;
+    let Ok(start) = file.slice_with_i32_and_i32(0, START_BYTES) else { return false };
+    files::read(&start, FILE_BYTES_MAX).await.is_ok_and(|start| ExportFile::begins(&start))
+}
+
+fn file_stem(cluster: u64) -> String {
+    format!("cluster-{}", cluster + 1)
+}
+
+/// The file is named after the cluster, or else `stem`. The browser replaces forbidden characters.
+fn download(file: &ExportFile, stem: &str) -> Result<(), ClusterListError> {
+    let bytes = Bytes::from(file.encode()?);
+    // The user may delete the cluster next, so never hand out a file that an import would refuse.
+    ExportFile::decode(&bytes)?;
+    let name = if file.name.is_empty() { stem } else { &file.name };
+    files::save_bytes(&format!("{name}.raft"), &bytes);
+    Ok(())
+}
