@@ -14,6 +14,8 @@ impl App {
         if session.shows_own_run() {
             // The run keeps its own phase. To go there again could move it.
             self.own_view = ViewSettings { phase: None, ..self.view_settings() };
+        } else if session.simulates_plain_run() && !session.shows_what_if() {
+            self.interrupted_view = ViewSettings { phase: None, ..self.view_settings() };
         }
         if self.history.follow(session) {
             self.url_sync.reset();
@@ -41,7 +43,7 @@ impl App {
         self.url_sync.reset();
     }
 
-    /// Shows the user's run with the tool and the selection that it had.
+    /// Shows the run that waits, with the tool and the selection that it had.
     pub(super) fn return_to_previous_run(&mut self, session: &Rc<Session>) {
         self.return_by(session, Session::return_to_previous_run);
     }
@@ -53,7 +55,8 @@ impl App {
             self.notice_opening(session);
             self.leave_tools();
             self.set_large(false);
-            self.look_as(self.own_view.clone());
+            let view = if session.is_parked() { &self.interrupted_view } else { &self.own_view };
+            self.look_as(view.clone());
         }
         window::focus_after_render(".player .play");
     }
