@@ -67,7 +67,7 @@ test("a puzzle is solved and handed in, and 200 results become a table and a fil
   await teacher.getByRole("row", { name: /Result 200.*cut short/ }).waitFor();
   const [download] = await Promise.all([teacher.waitForEvent("download"), press(teacher, "Save as CSV")]);
   const lines = readFileSync(await download.path(), "utf8").split("\r\n");
-  assert.equal(lines[1], `"'=<b>Ada</b>","2: A small circle","Solved",2,1,4,"Student 0",1,""`);
+  assert.equal(lines[1], "'=<b>Ada</b>,2: A small circle,Solved,2,1,4,Student 0,1,");
   await button(teacher, "=<b>Ada</b>").first().press("Enter");
   await sees(teacher, "Solved, in 4 moves.");
   await installAxe(teacher);

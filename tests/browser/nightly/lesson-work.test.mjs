@@ -193,7 +193,7 @@ test("a lesson holds the teacher's own run only if they choose it", async (t) =>
   assert.deepEqual((await steps(page)).map((step) => step.moment), [undefined, undefined, undefined]);
   assert.doesNotMatch(await stored(page, DRAFT), /secret/);
   await press(page, "Discard draft");
-  await press(page, "Write one on this run, with its history");
+  await press(page, "Write on this run");
   assert.match(await stored(page, DRAFT), /secret/);
   assert.deepEqual(browser.errors, []);
 });
@@ -237,6 +237,19 @@ test("a solution outlives later attempts and a friend's result, and the name goe
   await press(teacher, "Clear");
   await teacher.locator("dialog").getByRole("button", { name: "Undo" }).click();
   await button(teacher, "Robin Vale").waitFor();
+  assert.deepEqual(browser.errors, []);
+});
+
+test("the address of a puzzle without moves leads to the reader's own attempt", async (t) => {
+  const { browser, tab } = await start(t);
+  const page = await tab(PUZZLE);
+  await page.waitForURL(/#/);
+  const blank = new URL(page.url()).hash;
+  await crash(page, 2);
+  const later = await tab(blank);
+  await hasMoves(later, 1);
+  await crash(later, 3);
+  await hasMoves(page, 2);
   assert.deepEqual(browser.errors, []);
 });
 

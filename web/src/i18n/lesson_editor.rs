@@ -112,6 +112,10 @@ texts! {
     copy_lesson_link { "Copy link to the lesson" "复制课程链接" }
     save_lesson { "Save lesson as file" "将课程保存为文件" }
     lesson_too_long { "The lesson is too long for a link: save it as a file" "课程太长，无法放进链接：请保存为文件" }
+    lesson_holds_history {
+        "The lesson holds the whole run on which it begins, including values that were deleted or overwritten."
+        "课程包含它所基于的整个运行，包括已删除或被覆盖的值。"
+    }
     lesson_too_large {
         "The lesson’s runs are too large for a file. In the steps that begin on your own run, choose “Begin on a fresh cluster”."
         "课程中的运行太大，无法保存为文件。请在从你自己的运行开始的步骤中选择“从全新的集群开始”。"

@@ -36,7 +36,7 @@ texts! {
     }
     write_lesson { "Write one of your own" "自己编写课程" }
     write_from_this { "Write your own from this" "以此为基础编写" }
-    write_on_this_run { "Write one on this run, with its history" "用当前运行及其历史编写" }
+    write_on_this_run { "Write on this run" "基于当前运行编写" }
     go_on_writing { "Go on writing" "继续编写" }
     step_of(step: usize, steps: usize) { "Step {step} of {steps}" "第 {step} 步，共 {steps} 步" }
     step_count(step: usize, steps: usize) { "{step} of {steps}" "{step} / {steps}" }

@@ -26,7 +26,7 @@ texts! {
         "The clock has stopped, because a result holds at most {minutes} minutes. Go back in time, and go on from there."
         "时钟已停止，因为结果最多包含 {minutes} 分钟。请回到之前的时刻，从那里继续。"
     }
-    attempt_from_link { "This attempt is from a link." "这次尝试来自链接。" }
+    attempt_from_link { "This attempt is from a link, and is not saved." "这次尝试来自链接，不会保存。" }
     open_own_attempt { "Open my own" "打开我自己的" }
     open_solution { "Open my solution" "打开我的解法" }
     moves_changed_in_other_tab { "Another tab has replaced this tab’s moves in the puzzle." "另一个标签页替换了此标签页在谜题中的操作。" }

@@ -17,8 +17,24 @@ impl Attempt {
 
     /// The reader's own attempt, which may be a new one.
     pub(crate) fn stored_in(storage: &KeptWork, puzzle: &'static Puzzle) -> Self {
+        Self::as_stored(storage, puzzle).with_kept_name()
+    }
+
+    fn as_stored(storage: &KeptWork, puzzle: &'static Puzzle) -> Self {
         let stored = storage.text().and_then(|link| Self::from_link(link).ok());
-        stored.unwrap_or_else(|| Self::new(puzzle)).with_kept_name()
+        stored.unwrap_or_else(|| Self::new(puzzle))
+    }
+
+    /// The reader's own attempt, if `linked` is that one, or holds nothing but the puzzle.
+    pub(crate) fn own_for(linked: &Self, storage: &KeptWork) -> Option<Self> {
+        let stored = Self::as_stored(storage, linked.puzzle);
+        let is_blank = linked.moves.is_empty() && linked.name.is_empty();
+        let own = match stored.clone().merged_with(linked) {
+            None if is_blank => Some(stored),
+            None => stored.with_kept_name().merged_with(linked),
+            merged => merged,
+        };
+        own.map(Self::with_kept_name)
     }
 
     pub(crate) fn kept(puzzle: &'static Puzzle) -> Self {

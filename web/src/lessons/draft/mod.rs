@@ -124,6 +124,12 @@ impl LessonDraft {
         self.shown = at;
     }
 
+    /// Returns true if a step begins on a run in which something may have been written.
+    pub(crate) fn has_history(&self) -> bool {
+        let mut runs = (0..self.content.steps.len()).map(|at| self.run_of(at));
+        runs.any(|run| run.start.is_some() || !run.commands.is_empty())
+    }
+
     /// The run in which a step takes place.
     pub(crate) fn run_of(&self, at: usize) -> &Scenario {
         let steps = self.content.steps.iter().take(at + 1);

@@ -103,10 +103,12 @@ fn other_ways(panel: &PanelProps) -> Html {
     };
     html! {
         <>
-            <button class="link" onclick={write(false)}>{ label }</button>
-            if offers_shown_run {
-                <button class="link" onclick={write(true)}>{ lang.write_on_this_run() }</button>
-            }
+            <div class="ways-to-write">
+                <button class="link" onclick={write(false)}>{ label }</button>
+                if offers_shown_run {
+                    <button class="link" onclick={write(true)}>{ lang.write_on_this_run() }</button>
+                }
+            </div>
             <button class="link" onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Results)))}>{ lang.check_results() }</button>
             { back_to_mine(panel) }
         </>

@@ -71,6 +71,7 @@ fn ways_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
                 <button class="main" onclick={link}>{ lang.copy_lesson_link() }</button>
                 <button class="soft" onclick={save}>{ lang.save_lesson() }</button>
             </div>
+            if form.draft.has_history() { <p class="hint">{ lang.lesson_holds_history() }</p> }
             <p role="status">{ (**status).clone() }</p>
         </>
     }
