@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [form, tests, page, flows, install, readme, core, core-mutants, store, captions, solutions, stages, node, labs, mutants, sweep]
+        part: [form, tests, page, flows, visits, install, readme, core, core-mutants, store, captions, solutions, stages, node, labs, mutants, sweep]
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:

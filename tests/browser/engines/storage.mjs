@@ -31,6 +31,20 @@ async function burst(tab) {
   return tab.evaluate(() => window.acknowledged);
 }
 
+const LESSON_FIELD = ".lesson-editor textarea";
+
+/** Adds text at the end of a field, or of the code, which is in a shadow root. */
+const type = (tab, selector, text) =>
+  tab.until((selector, text) => {
+    const field = (document.querySelector(".code-text")?.shadowRoot ?? document).querySelector(selector);
+    field?.focus();
+    field?.setSelectionRange?.(field.value.length, field.value.length);
+    return !!field && document.execCommand("insertText", false, text);
+  }, selector, text);
+
+const stores = (tab, ...texts) =>
+  tab.until((texts) => Object.values(localStorage).some((record) => texts.every((text) => record.includes(text))), texts);
+
 async function assertKept(tab, acknowledged) {
   const found = await tab.evaluate(async () => Object.fromEntries((await raft.scan()).pairs));
   for (const [key, value] of Object.entries(acknowledged)) assert.equal(found[key], value, key);
@@ -70,6 +84,41 @@ for (const [name, engine] of Object.entries(ENGINES)) {
     assert.match(String(await notices(first)), /taken the cluster over/);
     await assertKept(second, await first.evaluate(() => window.acknowledged));
     assert.deepEqual(await notices(second), []);
+
+    await second.evaluate(() => raft.put("later", "in the second tab"));
+    await first.evaluate(() => {
+      URL.createObjectURL = (file) => ((window.exported = file), "#");
+      HTMLAnchorElement.prototype.click = () => {};
+    });
+    for (const name of ["Clusters", "Rename, copy, export or delete Cluster 1", "Export: Cluster 1"]) await first.press(name);
+    await first.until(() => window.exported !== undefined);
+    assert.ok(await first.evaluate(async () => (await window.exported.text()).includes("in the second tab")));
+    assert.deepEqual(browser.errors, []);
+  });
+
+  check("two tabs write one lesson and one Raft, and neither undoes the other", async (t) => {
+    const browser = await start(t, engine, await temporaryProfile(t));
+    const url = `${await serve(t)}?memory=1&paused=1&${QUIET}`;
+    const [first, second] = [await browser.open(url), await browser.open(url)];
+    await first.press("Lessons");
+    await first.press("Write one of your own");
+    await type(first, LESSON_FIELD, "first-tab");
+    await second.press("Lessons");
+    await second.until(() => [...document.querySelectorAll("button")].some((it) => /^Go on writing/.test(it.textContent) && !it.click()));
+    await second.until((field) => document.querySelector(field)?.value.includes("first-tab"), LESSON_FIELD);
+    await type(second, LESSON_FIELD, " second-tab");
+    await first.until((field) => document.querySelector(field).value.includes("second-tab"), LESSON_FIELD);
+    await type(first, LESSON_FIELD, " first-again");
+    await stores(second, "first-tab second-tab first-again");
+
+    await first.press("Code");
+    await type(first, ".cm-content", "/* first-tab */");
+    await stores(second, "/* first-tab */");
+    await second.press("Code");
+    await type(second, ".cm-content", "/* second-tab */");
+    await first.until(() => document.querySelector(".code-text").shadowRoot.textContent.includes("second-tab"));
+    await type(first, ".cm-content", "/* first-again */");
+    await stores(second, "/* first-tab */", "/* second-tab */", "/* first-again */");
     assert.deepEqual(browser.errors, []);
   });
 

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 
 import { state, until } from "./cluster.mjs";
+import { Random } from "./random.mjs";
 import { memoryOnly } from "./saved.mjs";
 import { breakDatabase } from "./store.mjs";
 import { drawn } from "./views.mjs";
@@ -49,16 +50,11 @@ export class Visit {
   writes = [];
 
   constructor(page, seed) {
-    Object.assign(this, { page, random: seed });
-  }
-
-  pick(choices) {
-    this.random = (Math.imul(this.random ^ (this.random >>> 15), 0x2c1b3c6d) + 0x9e3779b9) >>> 0;
-    return choices[Math.floor((this.random / 2 ** 32) * choices.length)];
+    Object.assign(this, { page, random: new Random(seed) });
   }
 
   choose(...names) {
-    this.steps.push(this.pick(names));
+    this.steps.push(this.random.pick(names));
     return this.steps.at(-1);
   }
 
@@ -114,7 +110,7 @@ export class Visit {
   /** Goes to a moment that has saved writes before and after it. Returns those before it. */
   async goToPast() {
     await this.write();
-    const last = this.pick(this.writes.filter(({ atUs }) => atUs));
+    const last = this.random.pick(this.writes.filter(({ atUs }) => atUs));
     await this.write();
     const present = await this.digest();
     await this.page.evaluate((at) => window.raft.goTo(at), last.atUs);
@@ -130,7 +126,7 @@ export class Visit {
 
   async branch() {
     const { present, writes } = await this.goToPast();
-    const command = this.pick(["heal", { campaign: { peer: 2 } }]);
+    const command = this.random.pick(["heal", { campaign: { peer: 2 } }]);
     await this.page.evaluate((command) => (window.raft.apply(command), window.raft.step(500)), command);
     await this.write(writes);
     const end = this.choose("keep", "reload", "trip", "leave", "leave");

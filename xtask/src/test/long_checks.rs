@@ -37,6 +37,10 @@ pub(super) fn e2e(project: &Project) -> Result<Outcome> {
     passes(&mut built_page::script(project, "nightly")?)
 }
 
+pub(super) fn visits(project: &Project) -> Result<Outcome> {
+    passes(built_page::script(project, "visits")?.env("VISITS", "200"))
+}
+
 pub(super) fn install(project: &Project) -> Result<Outcome> {
     installs::check(project).map(|()| Outcome::Passed)
 }
