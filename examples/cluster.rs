@@ -19,9 +19,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use raft_core::eraftpb::{
-    ConfChange, ConfChangeType, ConfChangeV2, Entry, Message, MessageType, Snapshot,
-};
+use raft_core::eraftpb::{ConfChange, ConfChangeType, ConfChangeV2, Entry, Message, Snapshot};
 use raft_core::prost::{self, Message as _};
 use raft_core::{
     Config, EntryId, MemStorage, Proposal, RawNode, ReadState, SnapshotStatus, StateRole,
@@ -34,6 +32,8 @@ const SNAPSHOT_INTERVAL: u64 = 20;
 /// The number of entries that stay in the log, so that a peer that is only a little behind needs no
 /// snapshot.
 const KEPT_LOG: u64 = 5;
+/// The log keeps at most this many entries for a follower that is catching up.
+const LOG_MAX: u64 = 10_000;
 /// The time that a client waits for an answer before it asks again.
 const PATIENCE: Duration = Duration::from_secs(1);
 
@@ -86,19 +86,16 @@ pub(crate) struct Node {
     read_count: u64,
     /// Reads that can be answered when their index is applied.
     reads: Vec<ReadState>,
+    /// The followers that were sent a snapshot, and the index after which they need the log.
+    catching_up: BTreeMap<u64, u64>,
 }
 
 impl Node {
     /// Starts a peer. Its state machine begins at the snapshot on `disk`, and applies the log again.
     pub(crate) fn start(id: u64, begin: Begin, disk: MemStorage, network: Network) -> Result<Self> {
         let machine = Machine::decode(disk.snapshot()?.data)?;
-        // `examples/minimal.rs` gives the reasons for the first five.
         let config = Config {
             applied: machine.applied,
-            pre_vote: true,
-            check_quorum: true,
-            max_uncommitted_size: 16 << 20,
-            max_inflight_bytes: 16 << 20,
             // A client that asks the wrong peer must ask another one.
             forward_proposals: false,
             ..Config::new(id)
@@ -114,6 +111,7 @@ impl Node {
             readers: BTreeMap::new(),
             read_count: 0,
             reads: Vec::new(),
+            catching_up: BTreeMap::new(),
         })
     }
 
@@ -173,9 +171,6 @@ impl Node {
             if let Some(snapshot) = ready.snapshot.take() {
                 self.install(*snapshot)?;
             }
-            if let Some(members) = ready.first_members.take() {
-                self.raft.store_mut().set_first_members(*members);
-            }
             self.raft.store_mut().append(&ready.entries)?;
             if let Some(state) = ready.hard_state {
                 self.raft.store_mut().set_hard_state(state);
@@ -217,10 +212,11 @@ impl Node {
     }
 
     fn send(&mut self, message: Message) {
-        let (to, kind) = (message.to, message.msg_type);
+        let (to, snapshot) = (message.to, message.snapshot.as_deref().map(EntryId::of_snapshot));
         let sent = post(&self.network, to, Mail::Raft(message));
         // The leader sends nothing else to this peer until it knows the result of the snapshot.
-        if kind == i32::from(MessageType::MsgSnapshot) {
+        if let Some(snapshot) = snapshot {
+            self.catching_up.insert(to, snapshot.index);
             let status = if sent { SnapshotStatus::Finish } else { SnapshotStatus::Failure };
             self.raft.report_snapshot(to, status);
         } else if !sent {
@@ -258,12 +254,25 @@ impl Node {
 
     /// Compacts the older part of a long log into a snapshot of the state machine.
     fn compact(&mut self) -> Result<()> {
-        let (applied, log) = (self.machine.applied, self.raft.store_mut());
-        // Count from the snapshot: a crash between these two writes leaves the log uncompacted.
-        let saved = EntryId::of_snapshot(&log.snapshot()?).index;
-        if applied >= saved + SNAPSHOT_INTERVAL {
-            log.create_snapshot(applied, None, self.machine.encode_to_vec())?;
-            log.compact(applied - KEPT_LOG)?;
+        let applied = self.machine.applied;
+        // Count from the snapshot: a crash between the two writes leaves the log uncompacted.
+        if applied < EntryId::of_snapshot(&self.raft.store().snapshot()?).index + SNAPSHOT_INTERVAL
+        {
+            return Ok(());
+        }
+        // A follower needs the entries after the snapshot that it was sent. Without them it would
+        // need the next snapshot, and might never catch up.
+        let (raft, usual_end) = (self.raft.raft(), applied - KEPT_LOG);
+        self.catching_up.retain(|&id, index| {
+            let Some(progress) = raft.progress(id) else { return false };
+            *index = progress.matched.max(*index);
+            raft.role() == StateRole::Leader && applied < *index + LOG_MAX && *index < usual_end
+        });
+        let end = self.catching_up.values().copied().fold(usual_end, u64::min);
+        let log = self.raft.store_mut();
+        log.create_snapshot(applied, None, self.machine.encode_to_vec())?;
+        if end > log.truncated().index {
+            log.compact(end)?;
         }
         Ok(())
     }

@@ -29,18 +29,7 @@ impl Peer {
     /// machine begins at its snapshot, and applies the log again.
     pub(crate) fn start(id: u64, storage: MemStorage) -> Result<Self> {
         let (text, applied) = restore(&storage.snapshot()?);
-        let config = Config {
-            applied,
-            // A peer that returns from a partition does not depose the leader.
-            pre_vote: true,
-            // A leader that is cut off steps down.
-            check_quorum: true,
-            // Until it does, it accepts only this many bytes.
-            max_uncommitted_size: 16 << 20,
-            // A follower that lags gets only this many bytes at once.
-            max_inflight_bytes: 16 << 20,
-            ..Config::new(id)
-        };
+        let config = Config { applied, ..Config::new(id) };
         // This refuses a storage without members or data: a lost disk. A new peer of a running
         // cluster calls `RawNode::join` instead, with an empty storage.
         let raft = RawNode::restart(&config, storage)?;
@@ -64,9 +53,6 @@ impl Peer {
             if let Some(snapshot) = ready.snapshot.take() {
                 (self.text, self.applied) = restore(&snapshot);
                 self.raft.store_mut().apply_snapshot(*snapshot)?;
-            }
-            if let Some(members) = ready.first_members.take() {
-                self.raft.store_mut().set_first_members(*members);
             }
             self.raft.store_mut().append(&ready.entries)?;
             if let Some(hard_state) = ready.hard_state {

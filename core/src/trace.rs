@@ -567,11 +567,11 @@ pub enum Event {
         /// The number of election time-outs that the leader has waited.
         timeouts: u32,
     },
-    /// A new peer needs a snapshot, because this leader cannot tell it the first members. See
+    /// A peer has requested a snapshot that the storage does not have. See
     /// [`RawNode::awaited_snapshots`](crate::RawNode::awaited_snapshots).
     #[non_exhaustive]
     SnapshotAwaited {
-        /// The new peer.
+        /// The peer that waits.
         by: u64,
         /// The index that the snapshot must reach.
         index: u64,

@@ -3,6 +3,7 @@
 //! run through the public interface. `tests/random_search/cluster/` searches for such runs.
 
 mod cluster;
+mod defaults;
 mod disks;
 mod reads;
 mod recovery;

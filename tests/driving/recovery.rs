@@ -11,7 +11,7 @@ use raft_core::{
     Config, EntryId, Malformed, MemStorage, RawNode, Result, StartError, Storage, conf_change_of,
 };
 
-use super::cluster::{Cluster, Peer, machine_of};
+use super::cluster::{Cluster, Peer, config, machine_of};
 
 /// The survivor with the newest log among those that have every entry known to be committed.
 fn choose_survivor<S: Storage>(survivors: &[RawNode<S>]) -> Result<Option<&RawNode<S>>> {
@@ -43,7 +43,7 @@ fn recover<S: Storage>(survivor: &RawNode<S>, mut text: String, id: u64) -> Resu
 
 impl Peer {
     fn restart_on(storage: MemStorage, id: u64, applied: u64, text: String) -> Self {
-        let config = Config { applied, ..Config::new(id) };
+        let config = Config { applied, ..config(id) };
         Self::new(RawNode::restart(&config, storage).unwrap(), config, text)
     }
 
@@ -61,7 +61,7 @@ impl Cluster {
     }
 
     fn join(&mut self, id: u64) {
-        let config = Config::new(id);
+        let config = config(id);
         let node = RawNode::join(&config, MemStorage::new()).unwrap();
         self.start(Peer::new(node, config, String::new()));
     }

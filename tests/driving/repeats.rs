@@ -75,12 +75,13 @@ fn a_late_rejection_does_not_hold_back_the_next_append() {
 
 #[test]
 fn a_slow_snapshot_for_a_peer_without_members_is_sent_once() {
-    let mut cluster = Cluster::with_leader(3, in_background);
+    let mut cluster = Cluster::with_leader(3, |config| {
+        (config.async_persist, config.safeguards) = (true, false);
+    });
     cluster.start_new_peer();
-    cluster[4].apply_hangs = true;
     cluster.change(simple(AddLearnerNode, 4));
-    cluster.restart(4);
-    cluster[1].compact();
+    let applied = cluster[1].applied;
+    cluster[1].node.store_mut().create_snapshot(applied, None, "").unwrap();
     cluster.holds = Some(MsgSnapshot);
     for _ in 0..TICKS {
         cluster.tick(1);

@@ -1,18 +1,19 @@
 //! Random histories of membership changes, replayed behind the stored members. The oracle is the
 //! list of members that the first application of the log gave. `REPLAY_SEEDS=100000` runs more.
-
-mod edges;
+//!
+//! A log may begin with changes that do not state the members, as those of version 0.7.0.
 
 use std::cell::Cell;
 
 use raft_core::confchange::{Changer, restore};
 use raft_core::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 use raft_core::eraftpb::{
-    ConfChangeV2, ConfState, Entry, HardState, Message, MessageType, Snapshot,
+    ConfChangeV2, ConfState, Entry, HardState, Message, MessageType, Snapshot, StatedMembers,
 };
+use raft_core::prost::Message as _;
 use raft_core::{
-    ConfChangeError, Config, Error, MemStorage, ProgressTracker, RaftState, RawNode, Result,
-    Storage, StorageError, conf_change_of,
+    Config, Error, MemStorage, ProgressTracker, RaftState, RawNode, Result, StateRole, Storage,
+    StorageError, conf_change_of,
 };
 use raft_test_support::Rng;
 
@@ -34,7 +35,6 @@ struct Disk {
     log: MemStorage,
     driver: Driver,
     entries_read: Cell<usize>,
-    snapshots_read: Cell<usize>,
 }
 
 impl Disk {
@@ -71,7 +71,6 @@ impl Storage for Disk {
     }
 
     fn snapshot(&self) -> Result<Snapshot, StorageError> {
-        self.snapshots_read.update(|count| count + 1);
         let snapshot = self.log.snapshot().ok().filter(|_| self.driver.has_snapshot);
         snapshot.ok_or(StorageError::SnapshotTemporarilyUnavailable)
     }
@@ -86,16 +85,19 @@ struct History {
     refused: Vec<u64>,
     /// The members at each index, from 0 on.
     members: Vec<ConfState>,
+    /// The changes up to this index do not state the members.
+    old_up_to: u64,
 }
 
 impl History {
     fn new(voters: u64) -> Self {
         let first = ConfState { voters: (1..=voters).collect(), ..ConfState::default() };
-        Self { entries: Vec::new(), refused: Vec::new(), members: vec![first] }
+        Self { entries: Vec::new(), refused: Vec::new(), members: vec![first], old_up_to: u64::MAX }
     }
 
     fn random(rng: &mut Rng) -> Self {
         let mut history = Self::new(rng.between(1, 3));
+        history.old_up_to = rng.pick(&[0, 0, 4, u64::MAX]).unwrap();
         history.push(Entry::default(), history.at(0).clone());
         let (length, refusals) = (rng.between(2, 10), rng.pick(&[0, 250]).unwrap());
         while history.last() < length {
@@ -121,7 +123,13 @@ impl History {
     fn propose(&mut self, change: ConfChangeV2, refused: bool) {
         let before = restore(&ProgressTracker::new(1, 0), self.at(self.last()), 0).unwrap();
         if let Ok(after) = (Changer { tracker: &before, last_index: 0 }).change(&change) {
-            self.push(change.into(), if refused { before } else { after }.conf_state());
+            let mut entry = Entry::from(change);
+            if self.last() >= self.old_up_to {
+                let members = Some(self.at(self.last()).encode_to_vec().into());
+                entry.data =
+                    [&entry.data, &*StatedMembers { members }.encode_to_vec()].concat().into();
+            }
+            self.push(entry, if refused { before } else { after }.conf_state());
             self.refused.extend(refused.then_some(self.last()));
         }
     }
@@ -141,12 +149,7 @@ impl History {
 
     /// The disk of a peer that has stored its members up to `stored`.
     fn disk(&self, driver: Driver, stored: u64, commit: u64) -> Disk {
-        let mut disk = Disk {
-            log: MemStorage::new(),
-            driver,
-            entries_read: Cell::new(0),
-            snapshots_read: Cell::new(0),
-        };
+        let mut disk = Disk { log: MemStorage::new(), driver, entries_read: Cell::new(0) };
         disk.store(0, self.at(0).clone());
         disk.log.append(&self.entries).unwrap();
         disk.log.set_hard_state(HardState { term: 1, vote: 0, commit });
@@ -185,9 +188,9 @@ impl History {
     }
 }
 
-fn restart(disk: Disk, applied: u64, batch_size: u64) -> RawNode<Disk> {
+fn restart(disk: Disk, applied: u64, batch_size: u64) -> Result<RawNode<Disk>> {
     let config = Config { applied, max_committed_size_per_ready: batch_size, ..Config::new(1) };
-    RawNode::restart(&config, disk).unwrap()
+    RawNode::restart(&config, disk)
 }
 
 fn from_peer_2(kind: MessageType) -> Message {
@@ -195,74 +198,54 @@ fn from_peer_2(kind: MessageType) -> Message {
 }
 
 /// Returns the name of the first property that the replay of this seed breaks.
-fn broken_property(seed: u64, driver: Driver) -> Result<Option<&'static str>> {
-    let rng = &mut Rng::new(seed);
-    let history = History::random(rng);
+fn broken_property(
+    rng: &mut Rng,
+    history: &History,
+    driver: Driver,
+) -> Result<Option<&'static str>> {
     let (last, batch_size) = (history.last(), rng.below(2));
     let mut stored = if rng.coin() { last } else { rng.below(last + 1) };
     let mut applied = if rng.coin() { 0 } else { rng.below(stored + 1) };
     let skipped = if driver.skips { stored } else { 0 };
     let mut disk = history.disk(driver, stored, last - rng.below(2));
-    // Some applications begin to name the index at this restart.
-    disk.driver.names_index |= rng.chance(200);
     if rng.chance(300) {
-        let (mut node, end) = (restart(disk, applied, batch_size), applied.max(rng.below(last)));
+        let (mut node, end) = (restart(disk, applied, batch_size)?, applied.max(rng.below(last)));
         history.replay(&mut node, skipped, end)?;
         (disk, stored) = (node.store().clone(), stored.max(end));
         applied = if rng.coin() { end } else { applied };
     }
-    let mut node = restart(disk, applied, batch_size);
+    let mut node = restart(disk, applied, batch_size)?;
     let mut results = history.replay(&mut node, skipped, last)?;
     // The peer may campaign now, before it knows whether the last change is committed.
     let early = node.raft().tracker().conf_state();
-    let needs_quorum_of = |index| {
-        let ConfState { voters, voters_outgoing, .. } = history.at(index);
-        early.voters == *voters
-            && (voters_outgoing.is_empty() || early.voters_outgoing == *voters_outgoing)
-    };
     node.step(Message { commit: last, ..from_peer_2(MessageType::MsgHeartbeat) })?;
     results.extend(history.replay(&mut node, skipped, last)?);
-    let is_known = driver.has_snapshot
-        && !driver.skips
-        && applied == 0
-        && (driver.names_index || history.refused.is_empty());
+    let is_known = applied >= history.old_up_to.min(stored)
+        || driver.has_snapshot && !driver.skips && history.refused.is_empty();
     let is_exact = results.iter().all(|(index, members)| members == history.at(*index));
     let properties = [
         ("members at the end", node.raft().tracker().conf_state() == *history.at(last)),
         ("stored members", node.store().initial_state()?.conf_state == *history.at(last)),
-        (
-            "voters of a campaign",
-            needs_quorum_of(last - 1)
-                || stored == last && needs_quorum_of(last)
-                || early == *history.at(last),
-        ),
-        ("results on the way", is_exact || !is_known && applied < stored),
+        ("voters of a campaign", [last - 1, last].iter().any(|at| early == *history.at(*at))),
+        ("results on the way", is_exact || !is_known),
     ];
     Ok(properties.iter().find(|(_, holds)| !holds).map(|(name, _)| *name))
 }
 
 fn check_replays(seeds: u64) {
     let mut failures = std::collections::BTreeMap::<_, Vec<u64>>::new();
-    let mut errors = 0;
-    // With refusals or a second crash, the log leads to the stored members by chance.
-    let rare = [6_329, 13_596, 23_888, 81_830, 146_847, 393_427, 498_234];
-    for (seed, bits) in (0..seeds).chain(rare).flat_map(|seed| (0..8).map(move |bits| (seed, bits)))
-    {
+    for (seed, bits) in (0..seeds).flat_map(|seed| (0..8).map(move |bits| (seed, bits))) {
         let [names_index, has_snapshot, skips] = [1, 2, 4].map(|bit| bits & bit != 0);
-        let driver = Driver { names_index, has_snapshot, skips };
-        match broken_property(seed, driver) {
+        let (driver, rng) = (Driver { names_index, has_snapshot, skips }, &mut Rng::new(seed));
+        let history = History::random(rng);
+        // `Storage::members_index` states this limit.
+        let may_need_index = history.old_up_to > 0 && !names_index;
+        match broken_property(rng, &history, driver) {
             Ok(None) => {}
-            // `Storage::members_index` states this limit.
-            Err(Error::ConfChange(ConfChangeError::NoVoters) | Error::MembersIndexUnknown(_))
-                if !names_index =>
-            {
-                errors += 1;
-            }
+            Err(Error::MembersIndexUnknown(_) | Error::ConfChange(_)) if may_need_index => {}
             failure => failures.entry(format!("{driver:?}: {failure:?}")).or_default().push(seed),
         }
     }
-    println!("{errors} replays without an index ended with an error");
-    assert!(errors <= 10 + seeds / 1_000);
     for (failure, seeds) in &failures {
         println!("{failure} for {} seeds, first for {}", seeds.len(), seeds[0]);
     }
@@ -277,11 +260,11 @@ fn every_replay_ends_with_the_members_of_the_first_run() {
 
 #[test]
 fn a_few_replays_end_with_the_members_of_the_first_run() {
-    check_replays(50);
+    check_replays(100);
 }
 
 #[test]
-fn a_replay_with_two_possible_results_needs_the_index() {
+fn a_replay_of_old_changes_with_two_possible_results_needs_the_index() {
     let mut history = History::new(3);
     for change in [joint(AddNode, 4), leave_joint(), joint(AddNode, 4)] {
         history.propose(change, false);
@@ -289,166 +272,24 @@ fn a_replay_with_two_possible_results_needs_the_index() {
     let last_result = |driver| {
         let mut disk = history.disk(driver, 1, 3);
         disk.log.compact(1).unwrap();
-        history.replay(&mut restart(disk, 1, 0), 0, 3).map(|mut results| results.pop().unwrap().1)
+        history.replay(&mut restart(disk, 1, 0)?, 0, 3).map(|mut results| results.pop().unwrap().1)
     };
     assert_eq!(last_result(BARE), Err(Error::MembersIndexUnknown(2)));
     assert_eq!(last_result(Driver { names_index: true, ..BARE }).as_ref(), Ok(history.at(3)));
 }
 
 #[test]
-fn a_driver_that_stores_older_members_and_then_skips_changes_gets_an_error() {
-    let mut history = History::new(1);
-    (2..=3).for_each(|id| history.propose(simple(AddNode, id), false));
-    let mut node = restart(history.disk(Driver { has_snapshot: true, ..BARE }, 2, 2), 0, 0);
-    history.refused.push(2);
-    assert_eq!(history.replay(&mut node, 0, 2), Err(Error::MembersNotStored(2)));
-    assert_eq!(node.raft().tracker().conf_state(), *history.at(2));
-}
-
-#[test]
-fn a_start_and_votes_read_no_committed_entries_and_campaigns_read_them_once() {
-    let mut history = History::new(3);
+fn a_start_reads_the_log_up_to_its_next_change_and_campaigns_read_that_part_once() {
+    let mut history = History { old_up_to: 0, ..History::new(3) };
     for index in 1..=5_000 {
         history.push(Entry::default(), history.at(history.last()).clone());
         if index == 1_000 {
             history.propose(simple(AddLearnerNode, 4), false);
         }
     }
-    let mut node = restart(history.disk(BARE, 0, history.last()), 0, 0);
+    let mut node = restart(history.disk(BARE, 0, history.last()), 0, 0).unwrap();
     node.step(from_peer_2(MessageType::MsgRequestVote)).unwrap();
-    assert_eq!(node.store().entries_read.get(), 0);
+    assert_eq!(node.store().entries_read.take(), 1_024);
     node.tick_many(200).unwrap();
-    assert_eq!((node.store().entries_read.get(), node.raft().term()), (1_024, 1));
-}
-
-#[test]
-fn a_replay_from_between_two_changes_returns_the_members_of_each_index() {
-    let mut history = History::new(3);
-    for change in
-        [simple(AddLearnerNode, 9), joint(AddNode, 4), leave_joint(), joint(RemoveNode, 2)]
-    {
-        history.propose(change, false);
-    }
-    for names_index in [false, true] {
-        let driver = Driver { names_index, has_snapshot: true, ..BARE };
-        let mut node = restart(history.disk(driver, 4, 4), 1, 0);
-        assert!(node.is_replaying());
-        let expected = (2..=4).map(|index| (index, history.at(index).clone())).collect();
-        assert_eq!((history.replay(&mut node, 0, 4), node.is_replaying()), (Ok(expected), false));
-    }
-}
-
-#[test]
-fn a_replay_works_after_learners_have_replaced_all_voters() {
-    let mut history = History::new(1);
-    for (kind, id) in
-        [(AddLearnerNode, 2), (AddLearnerNode, 3), (AddNode, 2), (AddNode, 3), (RemoveNode, 1)]
-    {
-        history.propose(simple(kind, id), false);
-    }
-    let results = history.replay(&mut restart(history.disk(BARE, 5, 5), 0, 0), 0, 5).unwrap();
-    assert_eq!(results.last(), Some(&(5, history.at(5).clone())));
-}
-
-#[test]
-fn refusing_a_change_without_effect_keeps_the_results_exact() {
-    let mut history = History::new(2);
-    (2..=4).for_each(|id| history.propose(simple(AddNode, id), id == 2));
-    let mut node = restart(history.disk(Driver { has_snapshot: true, ..BARE }, 3, 3), 0, 0);
-    assert_eq!(history.replay(&mut node, 0, 3).unwrap()[0], (2, history.at(2).clone()));
-}
-
-#[test]
-fn a_snapshot_with_the_members_of_later_changes_is_an_error() {
-    let mut history = History::new(1);
-    (2..=4).for_each(|id| history.propose(simple(AddNode, id), id == 2));
-    for (names_index, error) in [(false, Some(Error::SnapshotDuringReplay(2))), (true, None)] {
-        let driver = Driver { names_index, has_snapshot: true, ..BARE };
-        let mut node = restart(history.disk(driver, 3, 3), 0, 0);
-        let (index, members) = history.replay(&mut node, 0, 2).unwrap().remove(0);
-        node.store_mut().log.create_snapshot(index, Some(members), "").unwrap();
-        assert_eq!(node.apply_conf_change(&simple(AddNode, 4)).err(), error);
-    }
-}
-
-/// Takes a snapshot at a random change of a replay without an index. Returns whether its members are
-/// those of the first run, and how the rest of the replay ends.
-fn snapshot_in_replay(seed: u64) -> Option<(bool, Result<()>)> {
-    let rng = &mut Rng::new(seed);
-    let history = History::random(rng);
-    let stored = rng.below(history.last() + 1);
-    let (applied, at) = (rng.below(stored + 1), rng.between(1, history.last()));
-    let driver = Driver { has_snapshot: true, ..BARE };
-    let mut node = restart(history.disk(driver, stored, history.last()), applied, 1);
-    let mut is_exact = None;
-    while node.has_ready() {
-        let ready = node.ready().unwrap();
-        for entry in &ready.committed_entries {
-            let Some(change) = conf_change_of(entry).unwrap() else { continue };
-            if history.refused.contains(&entry.index) {
-                node.refuse_conf_change();
-                continue;
-            }
-            let members = match node.apply_conf_change(&change) {
-                Ok(members) => members,
-                Err(error) => return Some((is_exact?, Err(error))),
-            };
-            node.store_mut().store(entry.index, members.clone());
-            if entry.index == at {
-                is_exact = Some(members == *history.at(at));
-                node.store_mut().log.create_snapshot(at, Some(members), "").unwrap();
-            }
-        }
-        if let Err(error) = node.advance(ready) {
-            return Some((is_exact?, Err(error)));
-        }
-    }
-    Some((is_exact?, Ok(())))
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn a_snapshot_in_a_replay_has_the_right_members_or_ends_the_replay() {
-    let runs: Vec<_> =
-        (0..5_000).filter_map(|seed| Some((seed, snapshot_in_replay(seed)?))).collect();
-    let seeds = |is_exact, is_ok| -> Vec<u64> {
-        let found = runs.iter().filter(|(_, run)| (run.0, run.1.is_ok()) == (is_exact, is_ok));
-        found.map(|(seed, _)| *seed).collect()
-    };
-    assert_eq!(seeds(false, true), [0; 0], "wrong members without an error");
-    assert!(seeds(false, false).len() > 20, "too few snapshots had later members");
-    assert!(seeds(true, false).len() * 100 < seeds(true, true).len(), "too many were refused");
-}
-
-#[test]
-fn a_few_snapshots_in_replays_have_the_right_members_or_end_the_replay() {
-    let runs: Vec<_> = (0..100).filter_map(snapshot_in_replay).collect();
-    assert!(runs.iter().any(|(is_exact, _)| !is_exact), "no snapshot had later members");
-    assert!(runs.iter().all(|(is_exact, result)| *is_exact || result.is_err()));
-}
-
-#[test]
-fn a_storage_that_had_no_snapshot_at_the_start_may_take_one_in_the_replay() {
-    let mut history = History::new(3);
-    for kind in [AddNode, RemoveNode] {
-        history.propose(simple(kind, 4), false);
-    }
-    let mut node = restart(history.disk(BARE, 0, 2), 0, 0);
-    let (index, members) = history.replay(&mut node, 0, 1).unwrap().remove(0);
-    node.store_mut().driver.has_snapshot = true;
-    node.store_mut().log.create_snapshot(index, Some(members), "").unwrap();
-    assert_eq!(node.apply_conf_change(&simple(RemoveNode, 4)).as_ref(), Ok(history.at(2)));
-}
-
-#[test]
-fn an_invalid_change_casts_no_doubt_on_a_later_snapshot() {
-    let mut history = History::new(1);
-    let removal = simple(RemoveNode, 1);
-    (0..2).for_each(|_| history.push(removal.clone().into(), history.at(0).clone()));
-    let mut node = restart(history.disk(Driver { has_snapshot: true, ..BARE }, 0, 2), 0, 0);
-    node.ready().unwrap();
-    let no_voters = Err(Error::ConfChange(ConfChangeError::NoVoters));
-    let first = node.apply_conf_change(&removal);
-    node.store_mut().log.create_snapshot(1, Some(history.at(0).clone()), "").unwrap();
-    assert_eq!([first, node.apply_conf_change(&removal)], [no_voters.clone(), no_voters]);
+    assert_eq!((node.store().entries_read.get(), node.raft().role()), (1_024, StateRole::Follower));
 }

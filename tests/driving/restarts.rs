@@ -68,7 +68,7 @@ fn a_snapshot_without_its_hard_state_confirms_nothing_to_an_older_leader() {
     let mut disk = cluster[5].node.store().clone();
     disk.apply_snapshot(*snapshot).unwrap();
     assert_eq!(disk.initial_state().unwrap().hard_state.term, 1);
-    cluster.restart_at(5, disk, 0);
+    cluster.restart_at(5, disk, 3);
     cluster.network.heal();
     cluster.network.separate(&[1, 5], &[2, 3, 4]);
     cluster.tick(3);
@@ -120,14 +120,15 @@ fn a_log_is_replayed_from_a_snapshot_or_from_before_it() {
         }
     }
     for id in [1, 3] {
-        cluster.restart_at(id, cluster[id].node.store().clone(), 0);
+        let disk = cluster[id].node.store();
+        cluster.restart_at(id, disk.clone(), disk.truncated().index);
         cluster.run();
         assert_eq!(cluster.members(id), cluster.members(4));
     }
 }
 
 #[test]
-fn a_new_peer_that_restarts_before_it_has_stored_members_asks_for_them_again() {
+fn a_new_peer_that_restarts_before_it_has_stored_members_finds_them_in_its_log() {
     let mut cluster = Cluster::with_leader(3, |config| config.async_persist = true);
     cluster.propose(1, "a");
     cluster.start_new_peer();
@@ -140,10 +141,10 @@ fn a_new_peer_that_restarts_before_it_has_stored_members_asks_for_them_again() {
 }
 
 #[test]
-fn a_new_peer_that_has_stored_the_first_members_needs_no_leader_after_a_restart() {
+fn a_new_peer_that_has_applied_nothing_needs_no_leader_after_a_restart() {
     let mut cluster = Cluster::with_leader(1, |config| config.async_persist = true);
     cluster.start_new_peer();
-    (cluster[2].stores_first_members, cluster[2].apply_hangs) = (true, true);
+    cluster[2].apply_hangs = true;
     cluster.change(simple(AddNode, 2));
     cluster.change(simple(RemoveNode, 1));
     cluster.restart(2);
@@ -166,7 +167,7 @@ fn a_peer_does_not_campaign_between_advance_and_apply_conf_change() {
 
 #[test]
 fn a_snapshot_without_members_gets_no_newer_ones_after_a_restart() {
-    let mut cluster = Cluster::with_leader(1, |_| {});
+    let mut cluster = Cluster::with_leader(1, |config| config.safeguards = false);
     let store = cluster[1].node.store_mut();
     store.create_snapshot(1, Some(ConfState::default()), "").unwrap();
     store.compact(1).unwrap();
@@ -182,26 +183,15 @@ fn a_snapshot_without_members_gets_no_newer_ones_after_a_restart() {
 }
 
 #[test]
-fn a_refused_change_stays_refused_although_a_later_one_would_undo_it() {
+fn a_start_does_not_guess_whether_an_old_change_was_refused() {
     let mut disk = MemStorage::with_voters([1, 2, 3]);
     for (change, index) in [simple(RemoveNode, 3), simple(AddNode, 3)].into_iter().zip(1..) {
         disk.append(&[Entry { term: 1, index, ..change.into() }]).unwrap();
     }
     disk.set_hard_state(HardState { term: 1, vote: 0, commit: 2 });
-    let node = RawNode::restart(&Config { applied: 1, ..Config::new(1) }, disk).unwrap();
+    let config = Config { applied: 1, ..Config::new(1) };
+    assert_eq!(RawNode::restart(&config, disk.clone()).err(), Some(Error::MembersIndexUnknown(2)));
+    disk.set_members(1, disk.initial_state().unwrap().conf_state);
+    let node = RawNode::restart(&config, disk).unwrap();
     assert_eq!(node.status().configuration.to_string(), "voters=(1 2 3)");
-}
-
-#[test]
-fn members_that_were_set_by_hand_stay_although_an_uncommitted_change_leads_to_them() {
-    let mut cluster = Cluster::with_leader(2, |_| {});
-    cluster.isolate(2);
-    cluster.change(simple(RemoveNode, 2));
-    cluster[1]
-        .node
-        .store_mut()
-        .set_conf_state(ConfState { voters: vec![1], ..ConfState::default() });
-    cluster.restart(1);
-    cluster.campaign(1);
-    assert_eq!(cluster.leaders(), [1]);
 }

@@ -59,7 +59,7 @@ impl Example for MinimalPeer {
         self.peer.drive(&mut self.outbox)?;
         let Peer { raft, text, applied, .. } = &mut self.peer;
         let saved = EntryId::of_snapshot(&raft.store().snapshot()?).index;
-        if *applied >= saved + 15 && !raft.is_replaying() {
+        if *applied >= saved + 15 {
             raft.store_mut().create_snapshot(*applied, None, text.clone())?;
             raft.store_mut().compact(*applied)?;
         }

@@ -20,6 +20,8 @@ mod random_run;
 mod recipes;
 mod storage;
 
+use std::collections::VecDeque;
+
 use real_core::*;
 
 use self::adapters::{ClusterPeer, Example, MinimalPeer};
@@ -64,6 +66,38 @@ fn the_peers_of_the_example_cluster_agree_after_a_restart_a_snapshot_and_a_new_m
     assert_eq!(machines.len(), 6);
     assert!(machines[0].commands.len() >= 40, "{:?}", machines[0]);
     assert!(machines.iter().all(|machine| machine.commands == machines[0].commands));
+}
+
+/// Peer 3 is down at first. Then a snapshot takes 30 ticks to reach it, and holds up later messages.
+#[test]
+fn a_slow_follower_of_the_example_cluster_catches_up_while_the_log_is_compacted() {
+    let start = |id| ClusterPeer::start(id, MemStorage::with_voters([1, 2, 3])).unwrap();
+    let (mut peers, mut slow_link) = ([1, 2, 3].map(start), VecDeque::new());
+    let (mut snapshots, mut arrival) = (0, 0);
+    peers[0].raft().campaign().unwrap();
+    for tick in 0..300 {
+        peers[0].raft().tick().unwrap();
+        (0..3).for_each(|_| drop(peers[0].raft().propose("x")));
+        for at in [0, 1, 0, 2, 0] {
+            peers[at].drive().unwrap();
+            for message in peers[at].take_messages() {
+                if message.to != 3 {
+                    drop(peers[usize::from(message.to == 2)].raft().step(message));
+                } else if tick > 50 {
+                    let is_snapshot = u32::from(message.snapshot.is_some());
+                    snapshots += is_snapshot;
+                    arrival = arrival.max(tick) + 30 * is_snapshot;
+                    slow_link.push_back((arrival, message));
+                }
+            }
+            while let Some((_, message)) = slow_link.pop_front_if(|(due, _)| *due <= tick) {
+                drop(peers[2].raft().step(message));
+            }
+        }
+    }
+    let [leader, _, follower] = peers.each_ref().map(|peer| peer.state().len());
+    assert_eq!((snapshots, leader > 800, leader - follower < 10), (1, true, true));
+    assert!(peers[0].raft().store().all_entries().len() < 50);
 }
 
 #[test]

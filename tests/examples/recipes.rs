@@ -32,7 +32,7 @@ impl<const KIND: u8> Recipe<KIND> {
         while self.raft.has_ready() {
             let mut ready = self.raft.ready()?;
             self.send(take(&mut ready.messages));
-            // The snapshot, the first members, the entries and the hard state, with a flush.
+            // The snapshot, the entries and the hard state, with a flush.
             self.write(&ready)?;
             // These are the `persisted_messages` of raft-rs.
             let messages = self.raft.on_persisted(ready.number)?;
@@ -71,11 +71,6 @@ impl<const KIND: u8> Recipe<KIND> {
             self.app = App::of(snapshot);
             storage.flush_database(&self.app);
             storage.apply_snapshot(snapshot.clone())?;
-        }
-        if let Some(members) = ready.first_members.as_deref() {
-            self.app.members = members.clone();
-            storage.flush_database(&self.app);
-            storage.set_first_members(members.clone());
         }
         storage.append(&ready.entries)?;
         ready.hard_state.into_iter().for_each(|state| storage.set_hard_state(state));
@@ -139,7 +134,7 @@ impl<const KIND: u8> Example for Recipe<KIND> {
     fn drive(&mut self) -> Result {
         if KIND == PORTED { self.drive_as_ported() } else { self.drive_synchronously() }?;
         let is_long = self.app.index >= self.raft.store().truncated().index + LOG_ENTRIES;
-        if is_long && !self.raft.is_replaying() { self.compact() } else { Ok(()) }
+        if is_long { self.compact() } else { Ok(()) }
     }
 
     fn take_messages(&mut self) -> Vec<Message> {

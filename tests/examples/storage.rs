@@ -63,10 +63,6 @@ impl MemStorage {
         self.write().set_members(index, members);
     }
 
-    pub(crate) fn set_first_members(&mut self, members: ConfState) {
-        self.write().set_first_members(members);
-    }
-
     pub(crate) fn apply_snapshot(&mut self, snapshot: Snapshot) -> Result {
         self.write().apply_snapshot(snapshot)
     }

@@ -9,8 +9,8 @@ use std::path::Path;
 
 use raft_core::eraftpb::{Entry, HardState, Message};
 use raft_core::{
-    Config, Error, Event, Malformed, MemStorage, RawNode, ReadOnly, Ready, StateRole, Storage,
-    StorageError, describe, storage_kit,
+    Config, Error, Event, Malformed, MemStorage, RawNode, ReadOnly, Ready, StartError, StateRole,
+    Storage, StorageError, describe, storage_kit,
 };
 use raft_node::{Command, Node, Options, State, Test};
 use raft_sim::Scenario;
@@ -82,17 +82,17 @@ fn paths_of_the_core<F: raft_core::storage_kit::Fixture>(mut fixture: F, storage
     type RawNode = raft_core::RawNode<MemStorage>;
     let _ = (RawNode::first_start, RawNode::restart, RawNode::join, RawNode::set_start_id);
     let _ = (RawNode::step, RawNode::status, RawNode::store_mut);
-    let _ = (RawNode::awaited_snapshots, RawNode::is_replaying);
+    let _ = (RawNode::awaited_snapshots, Config::new, Config::tinykv);
     let _ = (MemStorage::compact, MemStorage::snapshot);
     let _ = MemStorage::create_snapshot(&mut storage.clone(), 1, None, "");
     let _ =
         (Storage::members_index(storage), Storage::term(storage, 1), Storage::snapshot(storage));
     let _ = <Message as raft_core::prost::Message>::encode_to_vec;
     storage_kit::check(&mut fixture, 0);
-    fields!(Config::applied, Config::async_persist, Config::peers, Config::share_commit);
-    fields!(Message::to, Ready::first_members, Ready::soft_state);
+    fields!(Config::applied, Config::async_persist, Config::share_commit);
+    fields!(Message::to, Ready::soft_state);
     variants!(Error::Malformed, Error::ProposalDropped, Malformed::WrongReceiver);
-    variants!(ReadOnly::LeaseBased, StorageError::Io);
+    variants!(ReadOnly::LeaseBased, StartError::Compacted, StorageError::Io);
 }
 
 fn paths_of_the_node() {

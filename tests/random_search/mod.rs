@@ -15,7 +15,7 @@ mod cluster;
 mod disk;
 mod driver;
 mod found;
-mod reloads;
+mod natural;
 
 use std::env;
 use std::panic::catch_unwind;
@@ -153,19 +153,8 @@ fn a_cluster_on_each_storage_loses_nothing_and_admits_new_peers() {
 }
 
 #[test]
-fn a_replay_finds_the_members_in_a_snapshot_that_earlier_members_ignores() {
-    check_storages(3_002, 1);
-}
-
-#[test]
 fn a_cluster_recovers_when_a_removed_peer_deposes_its_leader() {
     check_storages(17_238, 1);
-}
-
-#[test]
-fn the_kit_rejects_only_the_storages_that_have_nothing_for_a_new_peer() {
-    let rejected = Liberty::ALL.into_iter().filter(|&it| !cluster::kit::passes_the_kit(it));
-    assert_eq!(Vec::from_iter(rejected), [Liberty::NoFirstSnapshot, Liberty::EmptyFirstSnapshot]);
 }
 
 /// A message with random values in all fields.

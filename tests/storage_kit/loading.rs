@@ -6,7 +6,7 @@ use raft_core::{EntryId, MemStorage, Storage as _, StorageError};
 /// What the application has read from its disk.
 pub(crate) struct Files {
     snapshot: Option<Snapshot>,
-    /// Those of `first_start` or `Ready::first_members`. Empty if they were never stored.
+    /// Those of `first_start`. A new peer has none.
     first_members: ConfState,
     entries: Vec<Entry>,
     hard_state: HardState,

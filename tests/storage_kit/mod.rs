@@ -126,8 +126,6 @@ fn each_mistake_fails_the_check_that_names_it_first() {
         (RepeatedSnapshotIsRefused, Check::RepeatedSnapshot),
         (RepeatedSnapshotClearsTheLog, Check::RepeatedSnapshot),
         (EmptyStorageStartsLate, Check::EmptyStorage),
-        (FirstMembersAreNotSaved, Check::FirstMembers),
-        (LearnedMembersAreOverwritten, Check::LearnedFirstMembers),
         (VoteHas32Bits, Check::LargeNumbers),
         (SnapshotKeepsOldLearners, Check::ReceivedSnapshot),
         (TailWithAChangeStays, Check::RandomOperations),

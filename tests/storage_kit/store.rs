@@ -47,8 +47,6 @@ pub(crate) enum Mistake {
     RepeatedSnapshotIsRefused,
     RepeatedSnapshotClearsTheLog,
     EmptyStorageStartsLate,
-    FirstMembersAreNotSaved,
-    LearnedMembersAreOverwritten,
     VoteHas32Bits,
     /// Takes a membership change in the log for committed, and never removes it.
     TailWithAChangeStays,
@@ -250,12 +248,6 @@ impl Fixture for Design {
         if let Some(snapshot) = &ready.snapshot {
             store.install(snapshot)?;
         }
-        if let Some(members) = ready.first_members.clone() {
-            store.members = *members;
-            if !store.has(LearnedMembersAreOverwritten) {
-                store.take_snapshot(Bytes::new());
-            }
-        }
         store.append(&ready.entries)?;
         if let Some(hard_state) = ready.hard_state {
             if hard_state.term > store.hard_state.term || !store.has(VoteIsSavedOnlyWithNewTerm) {
@@ -301,9 +293,6 @@ impl Fixture for Design {
             Some(LearnersNextAreNotSaved) => store.members.learners_next.clear(),
             Some(AutoLeaveIsNotSaved) => store.members.auto_leave = false,
             Some(SnapshotDataIsNotSaved) => store.snapshot.data.clear(),
-            Some(FirstMembersAreNotSaved) => {
-                drop(store.snapshot.metadata.take_if(|it| it.index == 0));
-            }
             Some(VoteHas32Bits) => store.hard_state.vote &= u64::from(u32::MAX),
             _ => {}
         }

@@ -11,8 +11,10 @@
 //! A [`Changer`] does not modify the current members. It returns the new members or an error.
 
 mod convert;
+mod stated;
 
 pub use self::convert::{check, conf_change_of, enters_joint, leaves_joint};
+pub(crate) use self::stated::members_at;
 use crate::error::ConfChangeError;
 use crate::proto::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState};
 use crate::quorum::{JointConfig, Majority};

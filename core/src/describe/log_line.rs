@@ -232,7 +232,7 @@ fn membership(id: u64, event: &Event) -> Line {
             error(format!("{id:x} was not given the committed conf change {index} to apply"))
         }
         Event::SnapshotAwaited { by, index } => warn(format!(
-            "{id:x} does not know the first members, so {by:x} needs a snapshot at index {index} or later"
+            "{id:x} has no snapshot at index {index} or later, which {by:x} has requested"
         )),
         Event::MembersNotStored { index, stored, .. } => warn(format!(
             "{id:x} has applied conf change {index}, stored are {}",

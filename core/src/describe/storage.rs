@@ -83,6 +83,9 @@ pub fn response(id: u64, response: &Response) -> String {
             };
             write!(text, "{id:x}->{id:x} {name} Term:{term} Log:0/0")
         }
+        PersistConfirmation::Commit { index } => {
+            write!(text, "AppendThread->{id:x} MsgStorageAppendResp Commit:{index}")
+        }
         PersistConfirmation::Stored { term, last, snapshot } => {
             let last = last.unwrap_or_default();
             let head = "MsgStorageAppendResp";

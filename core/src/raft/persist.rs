@@ -51,6 +51,11 @@ pub enum PersistConfirmation {
         /// The term of the campaign.
         term: u64,
     },
+    /// The commit index is flushed, so the membership changes up to it may be applied.
+    Commit {
+        /// The commit index.
+        index: u64,
+    },
     /// All data that was in memory in `term` is on disk, up to the entry `last`. The memory can be
     /// released.
     Stored {
@@ -194,7 +199,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             return 0;
         }
         let own = entries.iter().filter(|entry| entry.index >= self.first_own);
-        own.map(|entry| entry.data.len() as u64).sum()
+        own.map(|entry| self.payload(entry)).sum()
     }
 
     /// Handles all confirmations that wait for `Ready` `number`, without `async_persist`. An error
@@ -274,6 +279,10 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         match confirmation {
             PersistConfirmation::Append { term, index } => self.own_append_persisted(term, index),
             PersistConfirmation::Vote { ballot, term } => self.own_vote_persisted(ballot, term),
+            PersistConfirmation::Commit { index } => {
+                self.changes.commit_flushed(index);
+                Ok(Outcome::Handled)
+            }
             PersistConfirmation::Stored { term, last, snapshot } => {
                 self.disk_stall = DiskStall::default();
                 self.written(Write { term, last, snapshot }).map(|()| Outcome::Handled)
@@ -360,7 +369,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// out its entries again.
     #[cold]
     pub(crate) fn return_unapplied(&mut self, size: u64) {
-        self.log.apply_again(size);
+        self.log.apply_again_after(self.log.applied(), size);
         self.changes.forget();
     }
 
@@ -410,6 +419,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 let stored = storage.term(last.index);
                 stored == Ok(last.term) || stored == self.log.term(last.index)
             }
+            Response::Own(PersistConfirmation::Commit { index }) => disk.commit >= *index,
             Response::Own(_) => true,
         }
     }

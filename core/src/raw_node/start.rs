@@ -40,8 +40,7 @@ impl<S: Storage> RawNode<S> {
     }
 
     /// Starts a new peer of a running cluster. It waits until a leader sends the log or a snapshot,
-    /// and learns the members from there. A leader whose storage has neither the first members nor
-    /// a snapshot lists the peer in [`awaited_snapshots`](Self::awaited_snapshots).
+    /// and learns the members from there.
     ///
     /// The cluster must never have used [`Config::id`], and this function cannot check that. A peer
     /// that has lost its disk has forgotten its votes and the entries that it has acknowledged, but

@@ -47,12 +47,6 @@ pub enum Check {
     LargeNumbers,
     /// The storage answers as `MemStorage` does after random operations.
     RandomOperations,
-    /// After the members have changed, the storage still has the first ones for a new peer, or
-    /// creates a snapshot on demand. See [`Storage::snapshot`](crate::Storage::snapshot).
-    FirstMembers,
-    /// The same for the storage of a joining peer, if it stores
-    /// [`Ready::first_members`](crate::Ready::first_members).
-    LearnedFirstMembers,
 }
 
 /// A wrong answer of a storage, and the steps that lead to it. Entries are written as `index@term`.

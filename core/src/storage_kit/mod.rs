@@ -30,9 +30,6 @@
 //!         if let Some(snapshot) = &ready.snapshot {
 //!             storage.apply_snapshot((**snapshot).clone())?;
 //!         }
-//!         if let Some(members) = &ready.first_members {
-//!             storage.set_first_members((**members).clone());
-//!         }
 //!         storage.append(&ready.entries)?;
 //!         if let Some(hard_state) = ready.hard_state {
 //!             storage.set_hard_state(hard_state);
@@ -115,8 +112,8 @@ pub trait Fixture {
     /// is the empty storage for [`join`](crate::RawNode::join).
     fn create(&mut self, members: &ConfState) -> Result<Self::Storage, Self::Error>;
 
-    /// Writes and flushes the snapshot, the first members, the entries and the hard state of
-    /// `ready`. A snapshot also replaces the members and the applied index.
+    /// Writes and flushes the snapshot, the entries and the hard state of `ready`. A snapshot also
+    /// replaces the members and the applied index.
     fn write(&mut self, storage: &mut Self::Storage, ready: &Ready) -> Result<(), Self::Error>;
 
     /// Records that `entry` is applied. If it has changed the members, `members` are the new ones.

@@ -106,9 +106,6 @@ impl Server {
                 self.report_log(self.applied, &[], out);
                 out.events.push(json!({ "peer": self.id(), "do": "apply", "index": self.applied, "snapshot": true }));
             }
-            if let Some(members) = ready.first_members.take() {
-                self.raft.store_mut().set_first_members(*members);
-            }
             self.raft.store_mut().append(&ready.entries)?;
             if let Some(first) = ready.entries.first() {
                 self.report_log(first.index - 1, &ready.entries, out);

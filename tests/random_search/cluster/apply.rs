@@ -2,9 +2,8 @@
 
 use raft_core::eraftpb::{ConfChangeV2, Entry};
 use raft_core::{ConfChangeError, Error, Storage as _, conf_change_of};
-use raft_test_support::{App, Liberty, Methods, Snapshots};
+use raft_test_support::{App, Methods, Snapshots};
 
-use super::kit::passes_the_kit;
 use super::peer::{Output, Peer};
 use super::{Mode, trace};
 
@@ -33,8 +32,7 @@ impl Peer {
         node.on_applied(node.store().app.index).unwrap();
     }
 
-    /// Returns false if it stops early: a received snapshot contains the entries, or a replay
-    /// without `members_index` has failed in a documented way and the peer is stopped.
+    /// Returns false if it stops early, because a received snapshot contains the entries.
     pub(super) fn apply(&mut self, entries: &[Entry], out: &mut Output) -> bool {
         for entry in entries {
             match conf_change_of(entry).unwrap() {
@@ -42,32 +40,12 @@ impl Peer {
                 Some(change) => match self.apply_change(entry, &change, out) {
                     Ok(()) => {}
                     Err(Error::ConfChange(ConfChangeError::Superseded(_))) => return false,
-                    Err(error) if self.lacks_index_for(entry.index, &error) => {
-                        self.crash(0);
-                        self.replay_failed = true;
-                        return false;
-                    }
                     Err(error) => panic!("{error} at {}: {}", entry.index, self.describe()),
                 },
             }
             out.applied.push(self.store().app.clone());
         }
         true
-    }
-
-    /// Returns true if the documentation says that only `members_index` prevents this error.
-    fn lacks_index_for(&self, index: u64, error: &Error) -> bool {
-        self.habits.methods != Methods::All
-            && match error {
-                Error::MembersIndexUnknown(_) | Error::ConfChange(ConfChangeError::NoVoters) => {
-                    index <= self.replays_until
-                }
-                Error::SnapshotDuringReplay(_) => {
-                    self.habits.liberty == Some(Liberty::SnapshotOnDemand)
-                        && self.store().members_beside_log
-                }
-                _ => false,
-            }
     }
 
     fn apply_change(
@@ -116,14 +94,9 @@ impl Peer {
         Ok(())
     }
 
-    /// Returns false in those replays for which `apply_conf_change` does not promise the members as
-    /// they were at `index`.
+    /// Returns false while the driver takes its stored members instead of applying the changes.
     pub(super) fn knows_members_at(&self, index: u64) -> bool {
-        let habits = self.habits;
-        index >= self.replays_until
-            || self.had_earlier_members
-                && !habits.skips_stored_changes
-                && (habits.methods == Methods::All || !habits.refuses_changes)
+        index >= self.replays_until || !self.habits.skips_stored_changes
     }
 
     /// Writes the state machine to its own disk. This can happen at any time.
@@ -131,27 +104,18 @@ impl Peer {
         self.saved_app = self.store().app.clone();
     }
 
-    /// Creates the snapshot that a follower waits for. With a storage that passes the
-    /// kit, a new peer must get along without this.
-    pub(super) fn create_awaited_snapshot(&mut self) {
-        let Some(node) = self.node() else { return };
-        let serves_new_peers =
-            self.habits.stores_first_members && self.habits.liberty.is_some_and(passes_the_kit);
-        if !node.is_replaying()
-            && node.awaited_snapshots().any(|(_, index)| index > 1 || !serves_new_peers)
-        {
+    /// Creates the snapshot that a follower waits for, if it must reach at least `index`.
+    pub(super) fn create_awaited_snapshot(&mut self, index: u64) {
+        if self.node().is_some_and(|node| node.awaited_snapshots().any(|(_, at)| at >= index)) {
             self.compact(2);
         }
     }
 
     /// Creates a snapshot of the applied entries and removes all but `keep` entries before it.
     pub(super) fn compact(&mut self, keep: u64) {
-        let knows_members = self.knows_members_at(self.store().app.index);
         let Some(node) = &mut self.node else { return };
-        let knows_members = knows_members || !node.is_replaying();
         let disk = node.store_mut();
         if disk.snapshots == Snapshots::Stored
-            && knows_members
             && disk.app.index > App::of(&disk.log().snapshot().unwrap()).index
         {
             trace(|| format!("peer {} takes a snapshot at {}", self.config.id, disk.app.index));

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use raft_core::eraftpb::{ConfState, Message, MessageType};
+use raft_core::eraftpb::{ConfState, Entry, Message, MessageType};
 use raft_core::{EntryId, Raft, StateRole, Storage as _};
 use raft_test_support::{App, Disk, hash};
 
@@ -14,7 +14,6 @@ type Life = (u64, u64);
 /// Facts about all peers since the start of the run.
 #[derive(Default)]
 pub(super) struct Checker {
-    first_members: ConfState,
     /// For each term the peer that has sent messages as its leader.
     leaders: BTreeMap<u64, Life>,
     /// For each voter and term the candidate.
@@ -27,8 +26,6 @@ pub(super) struct Checker {
     reads: BTreeMap<(Life, Vec<u8>), VecDeque<u64>>,
     /// The index of the first membership change that took effect.
     first_change: Option<u64>,
-    /// The indices at which an awaited snapshot may have the members of the next change.
-    before_contained_change: BTreeSet<u64>,
     /// The index of the last one, or 0.
     pub(super) last_change: u64,
     used_contexts: BTreeSet<(u64, Vec<u8>)>,
@@ -36,10 +33,6 @@ pub(super) struct Checker {
 }
 
 impl Checker {
-    pub(super) fn new(first_members: ConfState) -> Self {
-        Self { first_members, ..Self::default() }
-    }
-
     /// The highest index that a peer has applied.
     pub(super) fn applied(&self) -> u64 {
         self.apps.last_key_value().map_or(0, |(&index, _)| index)
@@ -65,15 +58,6 @@ impl Checker {
     /// Checks a peer and what it has just done.
     pub(super) fn check(&mut self, peer: &Peer, out: &Output) {
         out.messages.iter().for_each(|message| self.check_message(peer.life(), message));
-        for mut members in out.first_members.iter().cloned() {
-            members.voters.sort_unstable();
-            assert_eq!(members, self.first_members, "wrong first members: {}", peer.describe());
-        }
-        if let Some(node) = peer.node().filter(|it| it.awaited_snapshots().next().is_some())
-            && !node.is_replaying()
-        {
-            self.before_contained_change.extend(node.raft().log().committed()..peer.replays_until);
-        }
         let term = peer.node().map_or(u64::MAX, |node| node.raft().term());
         self.first_change = self.first_change.or(out.changes.first().copied());
         self.last_change = out.changes.iter().copied().fold(self.last_change, u64::max);
@@ -119,11 +103,6 @@ impl Checker {
                 let leader = *self.leaders.entry(term).or_insert(sender);
                 assert_eq!(leader, sender, "two leaders of term {term}");
                 self.check_log_matching(message);
-                if let Some(App { index: 0, members, .. }) =
-                    message.snapshot.as_deref().map(App::of)
-                {
-                    assert_eq!(members, self.first_members, "{sender:?} sends wrong first members");
-                }
             }
             MsgRequestVote => {
                 assert!(
@@ -147,7 +126,9 @@ impl Checker {
     fn check_log_matching(&mut self, append: &Message) {
         let mut previous_term = append.log_term;
         for entry in &append.entries {
-            let (id, content) = (EntryId::of(entry), (previous_term, hash(entry)));
+            // Some transports drop the context.
+            let content = (previous_term, hash(&Entry { context: "".into(), ..entry.clone() }));
+            let id = EntryId::of(entry);
             assert_eq!(*self.entries.entry(id).or_insert(content), content, "two entries {id}");
             previous_term = entry.term;
         }
@@ -173,11 +154,9 @@ impl Checker {
         }
     }
 
-    /// Before the first change a peer may know no members. In a replay it may have later ones.
+    /// Before the first change a peer may know no members.
     fn knows_members_at(&self, peer: &Peer, index: u64) -> bool {
-        self.first_change.is_some_and(|first| first <= index)
-            && peer.knows_members_at(index)
-            && !self.before_contained_change.contains(&index)
+        self.first_change.is_some_and(|first| first <= index) && peer.knows_members_at(index)
     }
 
     /// After a replay the core must count the same members as its application.

@@ -1,6 +1,6 @@
 //! The end of a run: the cluster must recover, and then work under faults that last.
 
-use raft_core::{RawNode, StateRole};
+use raft_core::StateRole;
 
 use super::checks::unapplied_changes;
 use super::events::is_accepted;
@@ -29,9 +29,7 @@ impl Cluster<'_> {
             peer.start();
         }
         self.speed_up();
-        if !self.make_progress() {
-            return;
-        }
+        self.make_progress();
         match self.ending {
             Ending::HungDisk => self.make_progress_without_the_leaders_disk(),
             Ending::Isolation => self.read_in_isolation(),
@@ -98,15 +96,14 @@ impl Cluster<'_> {
         }
     }
 
-    /// Commands must be committed, and all members with a working disk must apply them. Returns
-    /// false if that is impossible, because drivers have not stored the first members.
-    fn make_progress(&mut self) -> bool {
+    /// Commands must be committed, and all members with a working disk must apply them.
+    fn make_progress(&mut self) {
         let goal = self.checker.applied() + 3;
         for round in 0..PROGRESS {
             self.tick();
             self.work_to_the_end();
             if self.agrees_beyond(goal) {
-                return true;
+                return;
             }
             if round == PROGRESS / 2 {
                 self.stop_removed_peers();
@@ -119,20 +116,13 @@ impl Cluster<'_> {
                     self.call(at, |node| is_accepted(node.propose("command")));
                 }
             } else if round % 3 == 0 {
-                self.peers.iter_mut().for_each(Peer::create_awaited_snapshot);
+                // A new peer asks for index 1, and must get along without a snapshot if entry 1
+                // reaches it whole.
+                let index = if self.shared.drops_entry_context { 1 } else { 2 };
+                self.peers.iter_mut().for_each(|peer| peer.create_awaited_snapshot(index));
             }
         }
-        // A driver that does not store the first members depends on a leader that tells them again.
-        let has_forgotten = |peer: &Peer| {
-            let Some(raft) = peer.node().map(RawNode::raft) else { return false };
-            let forgot = raft.tracker().ids().next().is_none() && raft.log().last_index() > 0;
-            forgot && !peer.habits.stores_first_members
-        };
-        let are_needed =
-            self.leaders().is_empty() || !self.is_quorum(|at| !has_forgotten(&self.peers[at]));
-        let excused = are_needed && self.peers.iter().any(has_forgotten);
-        assert!(excused, "no progress to {goal}: {}", self.states());
-        false
+        panic!("no progress to {goal}: {}", self.states());
     }
 
     /// Without `pre_vote` their campaigns can depose each leader. Voters need their votes only

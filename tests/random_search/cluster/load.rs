@@ -118,11 +118,7 @@ impl Cluster<'_> {
             Restart::All => self.running(),
         };
         for at in places {
-            // Without its first members a peer could not campaign.
-            let peer = &mut self.peers[at];
-            if peer.habits.stores_first_members || !peer.config.peers.is_empty() {
-                peer.restart();
-            }
+            self.peers[at].restart();
         }
     }
 

@@ -10,7 +10,6 @@
 //! | --- | --- |
 //! | `settings.rs` | every field of `Config`, and the ways to drive a peer |
 //! | `peer.rs`, `writes.rs`, `apply.rs` | a driver, and how it writes and applies a `Ready` |
-//! | `kit.rs` | which storages pass the storage kit |
 //! | `events.rs` | requests, ticks and random faults |
 //! | `work.rs` | the drivers and the network do some of their work |
 //! | `aim.rs` | aimed faults |
@@ -25,7 +24,6 @@ mod apply;
 mod checks;
 mod ending;
 mod events;
-pub(crate) mod kit;
 mod load;
 mod modes;
 mod peer;
@@ -138,7 +136,7 @@ impl<'a> Cluster<'a> {
             old_messages: VecDeque::new(),
             recent: VecDeque::new(),
             spare: Ready::default(),
-            checker: Checker::new(members),
+            checker: Checker::default(),
         }
     }
 

@@ -55,7 +55,6 @@ modes! {
     TermFromLog "a start with a log that is newer than the stored term"
     CommitFromLog "a start with two changes after the stored commit index"
     ReplayOfMembers "a start from before the stored members"
-    StartWithoutMembers "a start with entries but without members"
     LostWrites "a disk loses acknowledged writes"
     OldTail "such a disk has entries again that were replaced"
     RepeatedStart "reads after two starts from the same state of a disk"

@@ -25,7 +25,6 @@ pub(super) struct Output {
     pub(super) applied: Vec<App>,
     /// The indices of the entries that changed the members.
     pub(super) changes: Vec<u64>,
-    pub(super) first_members: Vec<ConfState>,
 }
 
 /// A `Ready` that is not advanced or reported yet.
@@ -40,7 +39,7 @@ pub(super) struct Peer {
     pub(super) config: Config,
     pub(super) habits: Habits,
     pub(super) modes: Modes,
-    /// Empty on a new peer until its driver has stored them.
+    /// Empty on a new peer.
     pub(super) first_members: ConfState,
     pub(super) node: Option<RawNode<Disk>>,
     /// The disk while the peer is stopped.
@@ -54,9 +53,6 @@ pub(super) struct Peer {
     pub(super) unapplied: VecDeque<(u32, VecDeque<Entry>)>,
     /// The highest index of stored members that a start has found.
     pub(super) replays_until: u64,
-    pub(super) replay_failed: bool,
-    /// True if the storage knew the members at the applied index of the last start.
-    pub(super) had_earlier_members: bool,
     /// The number of this peer's ticks so far.
     pub(super) now: u32,
     pub(super) flusher: Worker,
@@ -95,8 +91,6 @@ impl Peer {
             open: VecDeque::new(),
             unapplied: VecDeque::new(),
             replays_until: 0,
-            replay_failed: false,
-            had_earlier_members: false,
             now: 0,
             flusher: Worker::default(),
             applier: Worker::default(),
@@ -115,11 +109,6 @@ impl Peer {
             return;
         }
         let mut disk = mem::take(&mut self.disk);
-        if mem::take(&mut self.replay_failed) {
-            // The operator discards the stored members. Those of the snapshot need no index.
-            (self.habits.machine, disk.members_beside_log, self.replays_until) =
-                (Machine::InMemory, false, 0);
-        }
         if self.habits.machine == Machine::OwnDisk && self.saved_app.index > disk.app.index {
             disk.app = self.saved_app.clone();
         }
@@ -128,9 +117,6 @@ impl Peer {
         }
         let (stored, applied) = (disk.initial_state().unwrap(), disk.app.index);
         self.replays_until = self.replays_until.max(disk.stored_members().0);
-        self.had_earlier_members = disk
-            .earlier_members(applied)
-            .is_some_and(|(_, members)| !members.voters.is_empty() && members == disk.app.members);
         trace(|| {
             format!(
                 "peer {} starts at {applied} of {}: {stored:?}, {:?}",
@@ -148,12 +134,10 @@ impl Peer {
             node.set_start_id(self.starts);
         }
         let (raft, hard_state) = (node.raft(), stored.hard_state);
-        let (members, none) = (raft.tracker().conf_state(), ConfState::default());
         for (mode, met) in [
             (Mode::TermFromLog, raft.term() > hard_state.term),
             (Mode::CommitFromLog, raft.log().committed() > hard_state.commit.max(applied)),
             (Mode::ReplayOfMembers, applied < self.replays_until),
-            (Mode::StartWithoutMembers, members == none && raft.log().last_index() > 0),
         ] {
             self.modes.note(mode, met);
         }
@@ -211,9 +195,6 @@ impl Peer {
 
     pub(super) fn tick(&mut self) {
         self.now += 1;
-        if self.replay_failed {
-            self.start();
-        }
         if self.store().is_creating_snapshot() {
             self.compact(u64::MAX);
         }
@@ -271,7 +252,6 @@ impl Peer {
         } else {
             node.ready().unwrap()
         };
-        out.first_members.extend(ready.first_members.as_deref().cloned());
         out.reads.append(&mut ready.read_states);
         out.dropped_reads.append(&mut ready.dropped_reads);
         if in_background {
@@ -284,8 +264,7 @@ impl Peer {
                 self.unapplied.push_back((self.applier.submit(self.now), batch));
             }
         }
-        let flushes = ready.must_sync || ready.snapshot.is_some();
-        let due = if flushes { self.flusher.submit(self.now) } else { 0 };
+        let due = if ready.must_sync { self.flusher.submit(self.now) } else { 0 };
         self.open.push_back(Open { ready, written: false, due });
         let writes = self.open.iter().filter(|open| open.ready.must_sync).take(2).count();
         self.modes.note(Mode::SeveralWrites, in_background && writes > 1);

@@ -1,6 +1,6 @@
 //! How a driver writes a `Ready`: in parts, between which the write may fail or the peer may crash.
 
-use raft_core::eraftpb::{ConfState, Entry, MessageType};
+use raft_core::eraftpb::{Entry, MessageType};
 use raft_core::{Ready, SnapshotStatus, Storage as _};
 use raft_test_support::{App, Disk, Write};
 
@@ -38,7 +38,6 @@ impl Peer {
     /// Writes the oldest `Ready` that is not written.
     pub(super) fn write(&mut self, failure: Option<Failure>) {
         let Some(ready) = self.next_write().cloned() else { return };
-        self.store_first_members(&ready);
         let disk = self.node.as_mut().unwrap().store_mut();
         let mut parts = parts_of(disk, &ready);
         let failure = failure.filter(|_| !parts.is_empty());
@@ -48,7 +47,7 @@ impl Peer {
         parts.into_iter().for_each(|part| disk.write(ready.number, vec![part]).unwrap());
         match failure.map(|failure| failure.reaction) {
             None => {
-                if ready.must_sync || ready.snapshot.is_some() {
+                if ready.must_sync {
                     disk.sync(ready.number);
                 }
                 self.open.iter_mut().find(|open| !open.written).unwrap().written = true;
@@ -66,19 +65,6 @@ impl Peer {
                 self.crash(0);
             }
             Some(reaction) => self.give_up_write(matches!(reaction, Reaction::Report)),
-        }
-    }
-
-    fn store_first_members(&mut self, ready: &Ready) {
-        let disk = self.node.as_mut().unwrap().store_mut();
-        let has_none = disk.initial_state().unwrap().conf_state == ConfState::default();
-        if let Some(members) = ready.first_members.as_deref()
-            && has_none
-            && self.habits.stores_first_members
-        {
-            trace(|| format!("peer {} stores the first members {members:?}", self.config.id));
-            self.first_members = members.clone();
-            disk.set_first_members(members.clone());
         }
     }
 

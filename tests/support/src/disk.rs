@@ -156,14 +156,6 @@ impl Disk {
         self.plain.as_ref().is_some_and(|plain| plain.is_snapshot_wanted.get())
     }
 
-    /// Stores `Ready::first_members` on a disk that has no members.
-    pub fn set_first_members(&mut self, members: ConfState) {
-        for plain in self.plain.iter_mut().chain(&mut self.plain_synced) {
-            plain.saved.members = members.clone();
-        }
-        self.set_members(members);
-    }
-
     /// Writes and syncs the hard state.
     pub fn set_hard_state(&mut self, state: HardState) {
         self.log.set_hard_state(state);

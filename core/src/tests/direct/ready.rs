@@ -30,7 +30,6 @@ fn direct_ready_contains_all_changes() {
     let ready = node.ready().unwrap();
     let expected = Ready {
         owner: ready.owner,
-        first_members: None,
         number: 1,
         read_states: vec![],
         dropped_reads: vec![],

@@ -103,7 +103,9 @@ impl Packet {
             PersistConfirmation::Vote { ballot: Ballot::PreVote, .. } => {
                 MessageType::MsgRequestPreVoteResponse
             }
-            PersistConfirmation::Stored { .. } => return CONFIRMATIONS[0],
+            PersistConfirmation::Stored { .. } | PersistConfirmation::Commit { .. } => {
+                return CONFIRMATIONS[0];
+            }
             PersistConfirmation::Applied { .. } => return CONFIRMATIONS[1],
         })
     }

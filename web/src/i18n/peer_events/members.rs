@@ -24,8 +24,8 @@ impl Lang {
             ),
             Event::SnapshotAwaited { by, .. } => say!(
                 self,
-                "does not know the first members, so peer {by} needs a snapshot",
-                "不知道最初的成员，因此节点 {by} 需要快照"
+                "does not have the snapshot that peer {by} has requested",
+                "没有节点 {by} 请求的快照"
             ),
             Event::ConfChangeRefused { reason, .. } => {
                 let reason = self.reason(reason);

@@ -1,10 +1,7 @@
 //! A peer that does not know the members, and its leader.
 
-use bytes::Bytes;
-
 use super::*;
-use crate::eraftpb::ConfChangeType::{self, AddLearnerNode, AddNode, RemoveNode};
-use crate::eraftpb::{ConfChangeSingle, ConfChangeV2, ConfState};
+use crate::eraftpb::ConfState;
 use crate::error::{Error, StartError};
 use crate::{Event, Ignored, Outcome, ProgressState, describe};
 
@@ -15,8 +12,7 @@ fn without_members(storage: MemStorage) -> TestNode {
 }
 
 fn members_request(sender: u64) -> Message {
-    let context = Bytes::from_static(b"MembersUnknown");
-    Message { reject: true, request_snapshot: 1, context, ..ack(sender, 0) }
+    Message { reject: true, request_snapshot: 1, ..ack(sender, 0) }
 }
 
 #[test]
@@ -37,30 +33,47 @@ fn a_log_that_begins_with_a_change_names_its_own_members() {
     assert_eq!(node.step(append(0, &[add(1).into()], 0)), Ok(Outcome::Handled));
 }
 
-#[test]
-fn an_append_with_the_members_is_accepted_and_they_are_stored_with_the_first_entry() {
-    let mut node = without_members(MemStorage::new());
-    let snapshot = Some(snapshot(0, 0, &[1, 2]).into());
-    assert_eq!(node.step(Message { snapshot, ..append(0, &[empty()], 0) }), Ok(Outcome::Handled));
-    assert_eq!(turn(&mut node).first_members.unwrap().voters, [1, 2]);
-    node.step(append(1, &[empty()], 0)).unwrap();
-    assert_eq!(turn(&mut node).first_members, None);
+fn stating(mut entry: Entry, voters: &[u64]) -> Entry {
+    entry.state_members(&ConfState { voters: voters.into(), ..ConfState::default() });
+    entry
 }
 
 #[test]
-fn a_peer_with_entries_accepts_one_append_a_timeout_without_the_members_and_an_empty_one_none() {
-    for (log, accepts) in [(&[1][..], Ok(Outcome::Handled)), (&[], REFUSED)] {
-        let mut node = without_members(terms(log));
-        let outcomes = [9, 1, 9, 1].map(|ticks| {
-            node.tick_many(ticks).unwrap();
-            node.step(append(log.len() as u64, &[], 0))
-        });
-        assert_eq!(outcomes, [REFUSED, accepts.clone(), REFUSED, accepts]);
+fn a_new_peer_takes_the_members_from_entry_1_or_from_its_first_change() {
+    let (old_change, change) = (Entry::from(add(1)), stating(add(1).into(), &[2, 3]));
+    for (entries, voters) in [
+        (&[stating(empty(), &[2]), old_change.clone()][..], &[2][..]),
+        (&[empty(), change.clone()], &[2, 3]),
+        (&[empty(), old_change, change], &[]),
+        (&[empty(), stating(empty(), &[2])], &[]),
+    ] {
+        let mut node = without_members(MemStorage::new());
+        let outcome = node.step(append(0, entries, 9));
+        assert_eq!((&members(node.raft())[..], outcome == REFUSED), (voters, voters.is_empty()));
     }
 }
 
 #[test]
-fn other_implementations_can_read_a_request_for_the_members_as_one_for_a_snapshot() {
+fn a_peer_that_has_lost_its_members_accepts_entries_while_a_committed_change_may_follow() {
+    for (log, commit, outcome) in
+        [(&[1][..], 3, Ok(Outcome::Handled)), (&[1], 2, REFUSED), (&[], 3, REFUSED)]
+    {
+        let mut node = without_members(terms(log));
+        assert_eq!(node.step(append(log.len() as u64, &[empty()], commit)), outcome);
+        assert_eq!(turn(&mut node).committed_entries, []);
+    }
+}
+
+#[test]
+fn a_later_change_does_not_state_the_members_before_an_older_one_in_the_log() {
+    let mut storage = MemStorage::new();
+    storage.append(&append(0, &[empty(), add(1).into()], 0).entries).unwrap();
+    let mut node = without_members(storage);
+    assert_eq!(node.step(append(2, &[stating(add(3).into(), &[1, 2])], 3)), REFUSED);
+}
+
+#[test]
+fn a_peer_without_members_requests_a_snapshot_that_reaches_the_end_of_its_log() {
     let mut node = without_members(terms(&[1, 1, 1]));
     node.step(append(2, &[], 0)).unwrap();
     let Message { index, reject_hint, log_term, request_snapshot, .. } = work(&mut node)[0];
@@ -77,15 +90,6 @@ fn an_empty_peer_refuses_no_heartbeat_and_installs_no_empty_snapshot() {
 }
 
 #[test]
-fn a_leader_tells_the_members_that_it_was_configured_with() {
-    let mut node = leading(|_| {});
-    node.apply_conf_change(&add(4)).unwrap();
-    work(&mut node);
-    node.step(members_request(4)).unwrap();
-    assert_eq!(work(&mut node)[0].snapshot, Some(snapshot(0, 0, &[1, 2, 3]).into()));
-}
-
-#[test]
 fn a_request_for_the_members_does_not_interrupt_a_snapshot() {
     let mut node = leading(|_| {});
     node.raft_mut().tracker.get_mut(2).unwrap().become_snapshot(1);
@@ -98,7 +102,7 @@ fn leader_without_first_members() -> RawNode<MemStorage, Vec<Event>> {
     let mut storage = MemStorage::new();
     storage.append(&append(0, &[empty(), add(3).into()], 0).entries).unwrap();
     storage.set_members(2, ConfState { voters: [1, 2, 3].into(), ..ConfState::default() });
-    let config = Config { applied: 2, ..config(1, &[]) };
+    let config = Config { applied: 2, safeguards: true, ..config(1, &[]) };
     let mut node = RawNode::with_tracer(&config, storage, Vec::new()).unwrap();
     node.campaign().unwrap();
     settle(&mut node);
@@ -158,84 +162,5 @@ fn a_leader_asks_for_a_snapshot_that_replaces_a_missing_or_an_unusable_one() {
         node.step(Message { term: 2, reject: true, ..ack(3, 2) }).unwrap();
         settle(&mut node);
         assert_eq!(Vec::from_iter(node.awaited_snapshots()), [(3, index)]);
-    }
-}
-
-fn change_of_peer(kind: ConfChangeType, node_id: u64) -> Entry {
-    let changes = [ConfChangeSingle { change_type: kind.into(), node_id }].into();
-    ConfChangeV2 { changes, ..ConfChangeV2::default() }.into()
-}
-
-/// A leader that has applied its log up to `applied`, and whose peer 3 has asked for the members.
-fn asked_leader(storage: MemStorage, applied: u64) -> RawNode<MemStorage, Vec<Event>> {
-    let config = Config { applied, validate_conf_changes: false, ..config(1, &[]) };
-    let mut node = RawNode::with_tracer(&config, storage, Vec::new()).unwrap();
-    node.campaign().unwrap();
-    for message in [vote_answer(2, 2, true), members_request(3)] {
-        settle(&mut node);
-        node.step(Message { term: 2, ..message }).unwrap();
-    }
-    settle(&mut node);
-    node
-}
-
-#[test]
-fn first_members_are_withheld_from_a_voter_that_the_log_may_have_added() {
-    let of = |kind| change_of_peer(kind, 3);
-    let unreadable = Entry { data: Bytes::from_static(&[0xff]), ..of(AddNode) };
-    for (changes, waits) in [
-        (&[of(AddNode)][..], true),
-        (&[of(AddLearnerNode), of(RemoveNode), of(AddNode)], true),
-        (&[unreadable], true),
-        (&[of(AddLearnerNode)], false),
-        (&[of(RemoveNode), of(AddNode)], false),
-        (&[change_of_peer(AddNode, 2)], false),
-    ] {
-        let mut storage = MemStorage::with_voters([1, 2, 3]);
-        storage.append(&append(0, changes, 0).entries).unwrap();
-        let node = asked_leader(storage, changes.len() as u64);
-        let has_warned = node.tracer().iter().any(|it| matches!(it, Event::SnapshotAwaited { .. }));
-        assert_eq!(
-            (node.awaited_snapshots().count() == 1, has_warned),
-            (waits, waits),
-            "{changes:?}"
-        );
-    }
-}
-
-#[test]
-fn a_leader_that_adds_a_first_voter_again_tells_it_only_members_from_its_first_start() {
-    for applied in [0, 1] {
-        let mut storage = MemStorage::with_voters([1, 2, 3]);
-        storage.append(&append(0, &[empty()], 0).entries).unwrap();
-        let mut node = asked_leader(storage, applied);
-        node.propose_conf_change(add(3)).unwrap();
-        node.step(Message { term: 2, ..members_request(3) }).unwrap();
-        settle(&mut node);
-        assert_eq!(node.awaited_snapshots().count() as u64, applied);
-    }
-}
-
-#[test]
-fn a_voter_that_awaits_a_snapshot_ends_a_replay_of_one_change_that_it_can_repeat() {
-    let (repeated, leave) = (|| change_of_peer(AddNode, 2), Entry::from(ConfChangeV2::default()));
-    for (role, uncommitted, replays) in [
-        (AddNode, &[repeated()][..], false),
-        (AddNode, &[repeated(), repeated()], true),
-        (AddNode, &[leave], true),
-        (AddLearnerNode, &[repeated()], true),
-        (AddLearnerNode, &[empty()], false),
-    ] {
-        let log = [&[empty(), change_of_peer(role, 3)], uncommitted].concat();
-        let mut storage = MemStorage::new();
-        storage.append(&append(0, &log, 0).entries).unwrap();
-        let (voters, learners) = (1..=3).partition(|&id| id < 3 || role == AddNode);
-        storage.set_conf_state(ConfState { voters, learners, ..ConfState::default() });
-        let node = asked_leader(storage, 2);
-        assert_eq!(
-            (node.awaited_snapshots().count(), node.is_replaying()),
-            (1, replays),
-            "{log:?}"
-        );
     }
 }
