@@ -88,7 +88,7 @@ fn paths_of_the_core<F: raft_core::storage_kit::Fixture>(mut fixture: F, storage
     let _ =
         (Storage::members_index(storage), Storage::term(storage, 1), Storage::snapshot(storage));
     let _ = <Message as raft_core::prost::Message>::encode_to_vec;
-    storage_kit::check(&mut fixture, 0);
+    let _ = storage_kit::check(&mut fixture, 0);
     fields!(Config::applied, Config::async_persist, Config::share_commit);
     fields!(Message::to, Ready::soft_state);
     variants!(Error::Malformed, Error::ProposalDropped, Malformed::WrongReceiver);

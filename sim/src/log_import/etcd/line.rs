@@ -31,7 +31,7 @@ pub(super) struct Line {
 }
 
 /// The `TracingEvent` of a line. Loggers such as zap put it into a field.
-pub(in crate::log_import) fn event<'a, 'b>(line: &'a Node<'b>) -> &'a Node<'b> {
+fn event<'a, 'b>(line: &'a Node<'b>) -> &'a Node<'b> {
     line.get("event").unwrap_or(line)
 }
 

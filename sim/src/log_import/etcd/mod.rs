@@ -18,7 +18,6 @@ mod unwritten;
 
 use std::borrow::Cow;
 
-pub(super) use self::line::event;
 use self::line::{Kind, Line};
 use self::peer::Peer;
 pub(super) use self::runs::{extent, starts_of_runs};
