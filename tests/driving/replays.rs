@@ -279,7 +279,7 @@ fn a_replay_of_old_changes_with_two_possible_results_needs_the_index() {
 }
 
 #[test]
-fn a_start_reads_the_log_up_to_its_next_change_and_campaigns_read_that_part_once() {
+fn a_start_reads_the_log_up_to_its_next_change_and_campaigns_do_not_read_it_again() {
     let mut history = History { old_up_to: 0, ..History::new(3) };
     for index in 1..=5_000 {
         history.push(Entry::default(), history.at(history.last()).clone());
@@ -291,5 +291,15 @@ fn a_start_reads_the_log_up_to_its_next_change_and_campaigns_read_that_part_once
     node.step(from_peer_2(MessageType::MsgRequestVote)).unwrap();
     assert_eq!(node.store().entries_read.take(), 1_024);
     node.tick_many(200).unwrap();
-    assert_eq!((node.store().entries_read.get(), node.raft().role()), (1_024, StateRole::Follower));
+    assert_eq!((node.store().entries_read.get(), node.raft().role()), (0, StateRole::Follower));
+}
+
+#[test]
+fn a_start_with_the_members_of_the_applied_index_reads_no_committed_entry() {
+    let mut history = History { old_up_to: 0, ..History::new(3) };
+    for _ in 1..=100 {
+        history.push(Entry::default(), history.at(0).clone());
+    }
+    let disk = history.disk(Driver { names_index: true, ..BARE }, 10, 100);
+    assert_eq!(restart(disk, 10, 0).unwrap().store().entries_read.get(), 0);
 }
