@@ -6,7 +6,7 @@ mod storage;
 
 use raft_core::eraftpb::ConfChangeV2;
 use raft_releases::peer::{
-    Bytes, Call, Change, Core, Fatal, Peer, Protobuf, Record, Role, Start, View, Work,
+    Bytes, Call, Change, Core, Fatal, Peer, Protobuf, Record, Role, Settings, Start, View, Work,
 };
 
 use self::storage::{BareStorage, Store};
@@ -41,14 +41,16 @@ fn start_on<S: Store>(start: &Start<'_>) -> Result<Box<dyn Peer>, Fatal> {
         ..Config::new(start.id)
     };
     let mut store = S::default();
-    start.journal.iter().try_for_each(|record| store.write(record))?;
+    let Settings { async_persist, names_index, .. } = *settings;
+    start.journal.iter().try_for_each(|record| store.write(record, names_index))?;
     let node = RawNode::new(&config, store).map_err(text)?;
-    Ok(Box::new(Adapter { node, async_persist: config.async_persist, unwritten: None }))
+    Ok(Box::new(Adapter { node, async_persist, names_index, unwritten: None }))
 }
 
 struct Adapter<S: Store> {
     node: RawNode<S>,
     async_persist: bool,
+    names_index: bool,
     /// In the synchronous mode, the `Ready` that waits for the disk.
     unwritten: Option<tested::Ready>,
 }
@@ -111,7 +113,7 @@ impl<S: Store> Peer for Adapter<S> {
     }
 
     fn write(&mut self, record: &Record) -> Result<(), Fatal> {
-        self.node.store_mut().write(record)
+        self.node.store_mut().write(record, self.names_index)
     }
 
     fn persisted(&mut self, number: u64) -> Result<Vec<Bytes>, Fatal> {

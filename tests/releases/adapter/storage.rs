@@ -10,17 +10,30 @@ use super::{convert, convert_all, text};
 
 /// A storage that the application can write.
 pub(super) trait Store: Storage + Default + 'static {
-    fn write(&mut self, record: &Record) -> Result<(), Fatal>;
+    fn write(&mut self, record: &Record, names_index: bool) -> Result<(), Fatal>;
     fn hang(&mut self) -> Result<(), Fatal>;
     fn take_entries_read(&self) -> u64;
 }
 
+/// Stands in for the method that `MemStorage` has since 0.4.0.
+#[allow(dead_code, reason = "only the older cores of the self-test use it")]
+trait SetMembers {
+    fn set_members(&mut self, index: u64, members: ConfState);
+}
+
+impl SetMembers for MemStorage {
+    fn set_members(&mut self, _: u64, members: ConfState) {
+        self.set_conf_state(members);
+    }
+}
+
 impl Store for MemStorage {
-    fn write(&mut self, record: &Record) -> Result<(), Fatal> {
+    fn write(&mut self, record: &Record, names_index: bool) -> Result<(), Fatal> {
         match record {
             Record::HardState(state) => self.set_hard_state(convert(state)?),
             Record::Entries(entries) => self.append(&convert_all(entries)?).map_err(text)?,
-            Record::Members(members) => self.set_conf_state(convert(members)?),
+            Record::Members(at, members) if names_index => self.set_members(*at, convert(members)?),
+            Record::Members(_, members) => self.set_conf_state(convert(members)?),
             Record::Snapshot(snapshot) => self.apply_snapshot(convert(snapshot)?).map_err(text)?,
             Record::Compaction(app) => {
                 let members = Some(convert(&app.members)?);
@@ -51,14 +64,14 @@ pub(super) struct BareStorage {
 }
 
 impl Store for BareStorage {
-    fn write(&mut self, record: &Record) -> Result<(), Fatal> {
+    fn write(&mut self, record: &Record, names_index: bool) -> Result<(), Fatal> {
         match record {
-            Record::Members(members) => self.members = convert(members)?,
+            Record::Members(_, members) => self.members = convert(members)?,
             Record::Snapshot(_) => {
-                self.log.write(record)?;
+                self.log.write(record, names_index)?;
                 self.members = self.log.initial_state().map_err(text)?.conf_state;
             }
-            _ => self.log.write(record)?,
+            _ => self.log.write(record, names_index)?,
         }
         Ok(())
     }

@@ -40,6 +40,7 @@ impl Comparison {
         let name = format!("{}{}", setup.first.name, upgrade.unwrap_or_default());
         let runs = self.map_seeds(|&seed| {
             let plan = workload.plan(seed);
+            let plan = if setup.upgrade.is_some() { plan.by_the_manual() } else { plan };
             if self.trace {
                 println!("seed {seed} on {name}: {plan:?}");
             }

@@ -69,7 +69,7 @@ pub(crate) struct Durable {
 
 impl Durable {
     pub(crate) fn new(first: &App) -> Self {
-        let journal = vec![Record::Members(first.members.clone())];
+        let journal = vec![Record::Members(0, first.members.clone())];
         Self { journal, snapshot: first.clone(), applied: first.clone() }
     }
 }
@@ -108,6 +108,8 @@ impl Node {
         let (seed, settings) = (mix(plan.seed, shared.now), &plan.settings);
         let start = Start { id, seed, applied: app.index, settings, journal: &durable.journal };
         let peer = (core.start)(&start)?;
+        // Without `members_index`, a start has to search the unapplied log for a change.
+        peer.take_entries_read();
         let view = peer.view();
         let vote = (view.term, view.vote);
         Ok(Self {
@@ -266,7 +268,7 @@ impl Node {
         match result {
             Ok(Change::Made(members)) => {
                 self.app.members = members.clone();
-                self.write(Record::Members(members))?;
+                self.write(Record::Members(index, members))?;
             }
             Ok(Change::Refused) => {}
             Ok(Change::Superseded) => self.superseded = true,

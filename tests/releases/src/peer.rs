@@ -6,7 +6,7 @@ use raft_core::eraftpb::{ConfChangeV2, ConfState, Entry, HardState, Snapshot};
 use raft_test_support::App;
 pub use raft_test_support::{Change, Fatal, Role, View, Work};
 
-use crate::plan::Settings;
+pub use crate::plan::Settings;
 
 /// A version of the core.
 #[derive(Clone, Copy)]
@@ -30,7 +30,8 @@ pub struct Start<'a> {
 pub enum Record {
     HardState(HardState),
     Entries(Vec<Entry>),
-    Members(ConfState),
+    /// The members at an index.
+    Members(u64, ConfState),
     Snapshot(Snapshot),
     /// Creates a snapshot of this state machine, and removes the log up to it.
     Compaction(App),

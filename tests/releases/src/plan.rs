@@ -23,6 +23,8 @@ pub struct Settings {
     pub preferred: Option<u64>,
     /// True for a `Storage` with only the required methods, false for `MemStorage`.
     pub bare_storage: bool,
+    /// True if the application stores the members in `MemStorage` with their index.
+    pub names_index: bool,
 }
 
 /// The peer that a request or a fault goes to.
@@ -123,6 +125,14 @@ impl Plan {
             outage_ticks: rng.between(5, 60),
             ..Self::default()
         }
+    }
+
+    /// The same plan for a program that follows the release's manual, and so stores the index of
+    /// its members. Without it, a peer may refuse to replay the release's changes.
+    pub(crate) fn by_the_manual(mut self) -> Self {
+        self.settings.names_index = true;
+        self.settings.bare_storage = self.hangs_leader;
+        self
     }
 
     /// The tick at which the load and the faults end.
