@@ -7,6 +7,8 @@ use std::ops::{Index, IndexMut};
 
 /// Split votes can cause a wait of 15 election timeouts with any core.
 const NORMAL_WAIT: u64 = 150;
+/// With `async_persist`, each peer reads a batch with a membership change twice.
+const REPEATED_READS: u64 = 300;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Count {
@@ -52,7 +54,7 @@ impl Count {
             Self::EntriesRead => {
                 let does_more =
                     [Self::Violations, Self::WritesApplied].map(|it| it.loses(other, run));
-                exceeds(run[self], other[self]) && !does_more.contains(&true)
+                exceeds(run[self], other[self] + REPEATED_READS) && !does_more.contains(&true)
             }
         }
     }
