@@ -141,7 +141,11 @@ impl Cluster<'_> {
             return self.latest_leader();
         }
         // The limit that `Config::election_tick` states. A write may wait for two flushes.
-        let is_fast = |peer: &Peer| 2 * peer.flusher.ticks <= 3 * peer.config.election_tick;
+        let lowest =
+            self.running().into_iter().map(|at| self.peers[at].config.election_tick).min().unwrap();
+        let is_fast = |Peer { flusher, config, .. }: &Peer| {
+            2 * flusher.ticks <= 3 * if config.pre_vote { config.election_tick } else { lowest }
+        };
         assert!(
             !self.is_quorum(|at| is_fast(&self.peers[at])),
             "no election ends: {}",
