@@ -24,7 +24,15 @@ impl Ours {
     }
 
     pub(crate) fn config(id: u64, setup: &Setup) -> Config {
-        Config { applied: FIRST, priority: setup.priority, ..Config::new(id) }
+        // As in raft-rs's defaults.
+        let (pre_vote, check_quorum) = (false, false);
+        Config {
+            applied: FIRST,
+            priority: setup.priority,
+            pre_vote,
+            check_quorum,
+            ..Config::new(id)
+        }
     }
 }
 
