@@ -1,7 +1,7 @@
 //! A peer that does not know the members, and its leader.
 
 use super::*;
-use crate::eraftpb::ConfState;
+use crate::eraftpb::HardState;
 use crate::error::{Error, StartError};
 use crate::{Event, Ignored, Outcome, ProgressState, describe};
 
@@ -31,11 +31,6 @@ fn a_storage_with_entries_but_no_term_is_not_empty() {
 fn a_log_that_begins_with_a_change_names_its_own_members() {
     let mut node = without_members(MemStorage::new());
     assert_eq!(node.step(append(0, &[add(1).into()], 0)), Ok(Outcome::Handled));
-}
-
-fn stating(mut entry: Entry, voters: &[u64]) -> Entry {
-    entry.state_members(&ConfState { voters: voters.into(), ..ConfState::default() });
-    entry
 }
 
 #[test]
@@ -87,6 +82,17 @@ fn an_empty_peer_refuses_no_heartbeat_and_installs_no_empty_snapshot() {
     assert!(!work(&mut node)[0].reject);
     let stale = Ignored::StaleSnapshot { index: 0, committed: 0 };
     assert_eq!(node.step(snapshot_message(snapshot(0, 0, &[1, 2]))), Ok(Outcome::Ignored(stale)));
+}
+
+#[test]
+fn a_peer_that_has_everything_but_the_members_gets_them_from_a_snapshot() {
+    let mut storage = terms(&[1, 1]);
+    storage.set_hard_state(HardState { term: 1, vote: 0, commit: 2 });
+    let mut node = without_members(storage);
+    node.step(Message { commit: 2, ..from(2, MsgHeartbeat) }).unwrap();
+    assert!(work(&mut node)[0].reject);
+    node.step(snapshot_message(snapshot(1, 2, &[1, 2]))).unwrap();
+    assert_eq!(members(node.raft()), [1, 2]);
 }
 
 #[test]
@@ -162,5 +168,6 @@ fn a_leader_asks_for_a_snapshot_that_replaces_a_missing_or_an_unusable_one() {
         node.step(Message { term: 2, reject: true, ..ack(3, 2) }).unwrap();
         settle(&mut node);
         assert_eq!(Vec::from_iter(node.awaited_snapshots()), [(3, index)]);
+        assert!(!node.tracer().iter().any(|it| matches!(it, Event::SnapshotAwaited { .. })));
     }
 }

@@ -1,7 +1,7 @@
 use super::*;
 use crate::eraftpb::ConfChangeTransition;
 use crate::error::{ConfChangeError, Error};
-use crate::{Ignored, Outcome};
+use crate::{Event, Ignored, Outcome};
 
 /// A follower whose application has reported these changes as applied, and has not passed them yet.
 fn with_late_changes(ids: &[u64]) -> TestNode {
@@ -76,4 +76,42 @@ fn after_a_change_the_leader_probes_only_members_that_lag() {
     node.report_unreachable(2);
     node.apply_conf_change(&add(4)).unwrap();
     assert_eq!(Vec::from_iter(work(&mut node).iter().map(|message| message.to)), [4]);
+}
+
+#[test]
+fn a_change_behind_an_unapplied_one_does_not_state_the_members() {
+    let mut node = leading(|it| (it.safeguards, it.validate_conf_changes) = (true, false));
+    for id in [4, 5] {
+        node.step(Message { entries: [add(id).into()].into(), ..msg(MsgPropose, 2, 1) }).unwrap();
+    }
+    work(&mut node);
+    let stated = Vec::from_iter(node.store().all_entries()[1..].iter().map(Entry::stated_members));
+    assert_eq!(stated, [Some(voters(&[1, 2, 3])), None]);
+}
+
+#[test]
+fn only_the_commit_of_a_change_needs_a_flush() {
+    for (entry, must_sync) in [(empty(), false), (add(4).into(), true)] {
+        let mut node = peer(|config| config.safeguards = true);
+        node.step(append(0, &[entry], 0)).unwrap();
+        work(&mut node);
+        node.step(append(1, &[], 1)).unwrap();
+        assert_eq!(node.ready().unwrap().must_sync, must_sync);
+    }
+}
+
+#[test]
+fn other_stored_members_are_reported_unless_they_are_newer() {
+    for (stored_at, is_reported) in [(1, true), (2, true), (3, false)] {
+        let config = config(1, &[1, 2, 3]);
+        let mut node = RawNode::with_tracer(&config, MemStorage::new(), Vec::new()).unwrap();
+        node.step(append(0, &[empty(), add(4).into(), empty()], 2)).unwrap();
+        let ready = node.ready().unwrap();
+        persist(&mut node, &ready);
+        node.apply_conf_change(&add(4)).unwrap();
+        node.store_mut().set_members(stored_at, voters(&[1, 2, 3]));
+        node.advance(ready).unwrap();
+        let is_report = |event: &Event| matches!(event, Event::MembersNotStored { index: 2, .. });
+        assert_eq!(node.tracer().iter().any(is_report), is_reported);
+    }
 }

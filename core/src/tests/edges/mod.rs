@@ -12,12 +12,13 @@ mod members;
 mod progress;
 mod reads;
 mod ready;
+mod restarts;
 mod snapshots;
 mod writes;
 
 use alloc::vec::Vec;
 
-use crate::eraftpb::{ConfChangeType, ConfChangeV2, Entry, Message, Snapshot};
+use crate::eraftpb::{ConfChangeType, ConfChangeV2, ConfState, Entry, Message, Snapshot};
 use crate::tests::harness::*;
 use crate::{Config, MemStorage, RawNode, SelfAck};
 
@@ -91,4 +92,13 @@ fn add(id: u64) -> ConfChangeV2 {
 
 fn empty() -> Entry {
     Entry::default()
+}
+
+fn voters(ids: &[u64]) -> ConfState {
+    ConfState { voters: ids.into(), ..ConfState::default() }
+}
+
+fn stating(mut entry: Entry, ids: &[u64]) -> Entry {
+    entry.state_members(&voters(ids));
+    entry
 }
