@@ -109,13 +109,15 @@ mod tests {
     #[test]
     fn another_encoding_is_refused_and_never_garbled() {
         assert_eq!(exact(b"a\r\nb\rZ\xfcrich\n"), Err(TextError::Invalid { line: 3 }));
-        for damaged in [&b"\xff\xfe{"[..], b"\xff\xfe\x00\xd8a\x00"] {
-            assert_eq!(exact(damaged), Err(TextError::Invalid { line: 1 }));
+        let mark = utf16("\u{feff}", u16::to_le_bytes);
+        for damaged in [&b"{"[..], b"\x00\xd8a\x00"] {
+            assert_eq!(exact(&[&mark, damaged].concat()), Err(TextError::Invalid { line: 1 }));
         }
         let unmarked = [u16::to_le_bytes, u16::to_be_bytes].map(|order| utf16(TEXT, order));
-        let others = [&b"\xff\xfe\0\0{\0\0\0"[..], b"\0\0\xfe\xff\0\0\0{", b"\x1f\x8b\x08\0"];
-        for bytes in unmarked.iter().map(Vec::as_slice).chain(others) {
-            assert_eq!(DecodedText::decode(bytes), Err(TextError::Binary), "{bytes:?}");
+        let utf32 = [u32::to_le_bytes, u32::to_be_bytes]
+            .map(|order| ['\u{feff}', '{'].map(|it| order(it.into())).concat());
+        for bytes in unmarked.into_iter().chain(utf32).chain([b"\x1f\x8b\x08\0".into()]) {
+            assert_eq!(DecodedText::decode(&bytes), Err(TextError::Binary), "{bytes:?}");
         }
     }
 
