@@ -1,7 +1,7 @@
 // The engine of the page: QuickJS in wasm. `sim/src/checker/driver/javascript/mod.rs` says what it must do.
 //
 // This file uses none of the package's own JavaScript. So the imports below are all that a
-// learner's or a stranger's code can reach, and none of them does anything outside the engine.
+// student's or a stranger's code can reach, and none of them does anything outside the engine.
 //
 // An *image* is the whole state of an engine. A new engine is the same wasm instance with an image
 // written over it: to make an instance, evaluate the runtime and compile the script would take longer

@@ -12,7 +12,7 @@ let lastSign = -Infinity;
 /** @type {Promise<ReturnType<typeof enginesOf>> | undefined} */
 let ready;
 
-/** Tells the watchdog that the learner's code has returned. */
+/** Tells the watchdog that the student's code has returned. */
 function showLife() {
   if (performance.now() - lastSign < SIGN_OF_LIFE_MS) return;
   lastSign = performance.now();

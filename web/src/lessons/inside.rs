@@ -1,7 +1,7 @@
 //! The steps of a lesson that show the inside of a peer.
 //!
-//! The released type of a step cannot grow, so they are view settings of the lesson's file:
-//! `"inside 2": "peer 1, persist, send"`. An older page ignores them, and shows the step's picture.
+//! The lesson format has no field for them in a step. A lesson's file or link stores them as view
+//! settings: `"inside 2": "peer 1, persist, send"`.
 
 use std::collections::BTreeMap;
 

@@ -52,7 +52,7 @@ impl Attempt {
         }
     }
 
-    /// Earlier releases stored a solution only as the attempt. Call this before replacing that.
+    /// Up to 0.7.0, localStorage holds a solution only as the attempt. Call this before replacing that.
     pub(crate) fn keep_if_first_solution(&self) {
         if self.has_cause()
             && Self::kept_solution(self.puzzle).is_none()

@@ -17,7 +17,7 @@ const STORE_MEMBER = /^(raft|reply|refuse)$/;
 /** @type {(fields: Record<string, string>) => Name[]} */
 const namesOf = (fields) => Object.entries(fields).map(([label, text]) => ({ label, text }));
 
-/** @param {"this" | "log" | ""} owner Without one, the methods that the learner writes. */
+/** @param {"this" | "log" | ""} owner Without one, the methods that the student writes. */
 const membersOf = (owner) =>
   reference().flatMap(({ rows }) => rows).flatMap(([signature, text]) => {
     const [, of = "", label, detail] = /^(?:(?:this\.)?(this|log)\.)?([a-z]\w+)(\(.*|$)/.exec(signature) ?? [];

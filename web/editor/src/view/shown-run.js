@@ -45,7 +45,7 @@ export class ShownRun {
   }
 
   /**
-   * The learner's own fields of a peer at a time.
+   * The student's own fields of a peer at a time.
    *
    * @type {(peer: number, nowUs: number) => Field[]}
    */
