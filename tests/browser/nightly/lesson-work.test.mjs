@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { launch } from "../lib/browser.mjs";
 import { open, state, until } from "../lib/cluster.mjs";
+import { markersIn } from "../lib/ledger.mjs";
 import { button, isAtStep, press } from "../lib/lessons.mjs";
 import { QUIET, more, panel, selectPeer, tool, toolbar } from "../lib/page.mjs";
 import { serve } from "../lib/server.mjs";
@@ -280,5 +281,45 @@ test("a reload while exploring keeps the run and the way back to the lesson", as
   await press(page, "Back to the lesson");
   await isAtStep(page, 1);
   await until(page, ({ peers }) => peers[3].up);
+  assert.deepEqual(browser.errors, []);
+});
+
+test("with full storage, a draft, an attempt and patterns work, and say that they are not kept", async (t) => {
+  const { browser, tab } = await start(t);
+  await browser.context.addInitScript(() => {
+    Storage.prototype.setItem = () => {
+      throw new DOMException("full", "QuotaExceededError");
+    };
+  });
+  const warns = (page) => page.locator(".problem", { hasText: "cannot keep" }).waitFor();
+  const teacher = await write(await tab());
+  await field(teacher, "Title").fill("Week nine");
+  await warns(teacher);
+  await press(teacher, "Discard draft");
+  await undo(teacher);
+  await shows(teacher, "Week nine");
+
+  const student = await tab(PUZZLE);
+  await solve(student, "Ada");
+  await warns(student);
+  await press(student, "Try in fewer moves");
+  await undo(student);
+  await shows(student, "Ada");
+
+  const reader = await tab("?memory=1#tab=patterns");
+  await field(reader, "Patterns").fill("# mine");
+  await warns(reader);
+  assert.deepEqual(browser.errors, []);
+});
+
+test("the link of an open Share dialog has the writes that were sent meanwhile", async (t) => {
+  const { browser, tab } = await start(t);
+  const page = await tab();
+  await toolbar(page, "Share");
+  const link = page.getByRole("dialog").locator(".link-text");
+  const before = await link.inputValue();
+  await page.evaluate(() => void window.raft.put("mk1z", "v"));
+  await page.waitForFunction((before) => document.querySelector(".link-text").value !== before, before);
+  assert.deepEqual(markersIn(await copied(page, button(page, "Copy link"))), ["mk1z"]);
   assert.deepEqual(browser.errors, []);
 });

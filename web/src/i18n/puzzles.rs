@@ -27,6 +27,10 @@ texts! {
         "时钟已停止，因为结果最多包含 {minutes} 分钟。请回到之前的时刻，从那里继续。"
     }
     attempt_from_link { "This attempt is from a link, and is not saved." "这次尝试来自链接，不会保存。" }
+    attempt_not_kept {
+        "This browser cannot keep your attempt. Copy its link under Share before you leave."
+        "此浏览器无法保存你的尝试。离开之前请在“分享”中复制它的链接。"
+    }
     open_own_attempt { "Open my own" "打开我自己的" }
     open_solution { "Open my solution" "打开我的解法" }
     moves_changed_in_other_tab { "Another tab has replaced this tab’s moves in the puzzle." "另一个标签页替换了此标签页在谜题中的操作。" }

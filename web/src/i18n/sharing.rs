@@ -16,8 +16,8 @@ texts! {
     share_link { "Link" "链接" }
     share_copy_link { "Copy link" "复制链接" }
     share_moment(at: &str) {
-        "The link opens the run at {at} s, where it was when you opened this window."
-        "链接打开的是 {at} 秒处，即打开此窗口时的时刻。"
+        "The link opens the run at {at} s, even if the run has played on since."
+        "链接打开的是 {at} 秒处，即使运行此后仍在继续。"
     }
     share_earlier { "Begin 5 s earlier, and play" "从 5 秒前开始播放" }
     share_otherwise { "Or export it as" "或以其他形式带走" }

@@ -118,6 +118,10 @@ texts! {
     }
     add_pattern { "Add a pattern for this line" "为这一行添加模式" }
     choose_log { "Choose a log or patterns" "选择日志或模式文件" }
+    patterns_not_kept {
+        "This browser cannot keep the patterns. Save them as a file before you leave."
+        "此浏览器无法保存这些模式。离开之前请将它们保存为文件。"
+    }
     patterns_changed_in_other_tab { "Another tab has replaced this tab’s patterns." "另一个标签页替换了此标签页的模式。" }
     save_patterns { "Save the patterns" "保存模式" }
     play_log { "Play the log" "播放日志" }

@@ -76,6 +76,11 @@ impl KeptWork {
         self.own_copy != OwnCopy::Unsaved
     }
 
+    /// Call this if the browser has refused another part of the same work.
+    pub(crate) fn mark_unsaved(&mut self) {
+        self.own_copy = OwnCopy::Unsaved;
+    }
+
     /// Reads the stored text again. Returns `None` if it is the one that this tab knows.
     pub(crate) fn follow(&mut self) -> Option<ChangedElsewhere> {
         let stored = Kept::ForAllTabs.get(&self.key);

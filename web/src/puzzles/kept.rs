@@ -46,10 +46,9 @@ impl Attempt {
         Some(Self::from_link(&link).ok()?.with_kept_name())
     }
 
-    pub(crate) fn keep_as_solution(&self) {
-        if let Ok(link) = self.to_link() {
-            Kept::ForAllTabs.set(&solution_key(self.puzzle), &link);
-        }
+    /// Returns false if the browser refuses to keep it.
+    pub(crate) fn keep_as_solution(&self) -> bool {
+        self.to_link().is_ok_and(|link| Kept::ForAllTabs.set(&solution_key(self.puzzle), &link))
     }
 
     /// Up to 0.7.0, localStorage holds a solution only as the attempt. Call this before replacing that.

@@ -36,6 +36,8 @@ const EARLIER_S: f64 = 5.0;
 pub(super) struct ShareProps {
     pub(super) dialog: DialogProps,
     pub(super) view_settings: ViewSettings,
+    /// The number of the user's writes. None while a paste is still sending them.
+    pub(super) writes: Option<usize>,
 }
 
 #[component]
@@ -44,19 +46,19 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     let lang = panel.lang;
     let said = use_state(Html::default);
     let begins_earlier = use_state(|| false);
-    // Capture the run when the dialog opens: the run may go on, and a link that changes cannot be
-    // selected.
-    let snapshot = use_memo(panel.session.run_id(), |_| {
+    // A link that changes cannot be selected, so it follows the user's writes, but not the time.
+    let version = (panel.session.run_id(), props.writes);
+    let snapshot = use_memo(version, |_| {
         let shared = panel.session.shared(props.view_settings.to_map());
         // A link to a lesson starts at the lesson's step, so it cannot start earlier.
         let in_lesson = panel.session.read_lesson(|_| ()).is_some();
         let earlier = (!in_lesson).then(|| panel.session.read(|now| earlier(now, &shared)));
-        (Rc::new(shared), earlier)
+        (shared, earlier)
     });
     let (shared, earlier) = &*snapshot;
     let link_of =
         |shared: &SharedRun| shared.to_link().map(|link| format!("{}#{link}", url::page()));
-    let link = use_memo((*begins_earlier, panel.session.run_id()), |(begins_earlier, _)| {
+    let link = use_memo((*begins_earlier, version), |(begins_earlier, _)| {
         link_of(earlier.as_ref().filter(|_| *begins_earlier).unwrap_or(shared))
     });
     // A report describes the current world, so capture the run again at the time of the click.
@@ -138,7 +140,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
                         <div class="tiles">
                             { tile(Icon::Text, lang.share_report(), lang.share_report_hint(), made(report)) }
                             { tile(Icon::Code, lang.share_test(), lang.share_test_hint(), made(test)) }
-                            { tile(Icon::Events, lang.share_trace(), lang.share_trace_hint(), save_trace(shared, &said, panel)) }
+                            { tile(Icon::Events, lang.share_trace(), lang.share_trace_hint(), save_trace(props, &said)) }
                         </div>
                     </details>
                 }
@@ -209,15 +211,12 @@ fn save_as(shared: &SharedRun, kind: &str, text: &str) {
 }
 
 /// Returns a click handler that saves the trace as a file, without blocking the page.
-fn save_trace(
-    shared: &Rc<SharedRun>,
-    said: &UseStateHandle<Html>,
-    panel: &PanelProps,
-) -> Callback<MouseEvent> {
-    let (shared, said, lang) = (Rc::clone(shared), said.clone(), panel.lang);
+fn save_trace(props: &ShareProps, said: &UseStateHandle<Html>) -> Callback<MouseEvent> {
+    let (panel, view) = (&props.dialog.panel, props.view_settings.to_map());
+    let (session, said, lang) = (Rc::clone(&panel.session), said.clone(), panel.lang);
     Callback::from(move |event: MouseEvent| {
         let Some(button) = event.target_dyn_into::<Element>() else { return };
-        let (shared, said) = (Rc::clone(&shared), said.clone());
+        let (shared, said) = (session.shared(view.clone()), said.clone());
         said.set(lang.writing_trace().into());
         wasm_bindgen_futures::spawn_local(async move {
             match trace(&shared, frame_yielder(button)).await {

@@ -50,7 +50,11 @@ pub(crate) fn PuzzlePanel(panel: &PanelProps) -> Html {
     };
     html! {
         <ToolFrame panel={panel.clone()} title={attempt.puzzle.texts(lang).title.clone()} {aside}>
-            <div class="puzzle">{ own_work(&attempt, *solution, stages_done == 2, panel) }{ content }</div>
+            <div class="puzzle">
+                if session.is_attempt_refused() { <p class="problem" role="status">{ lang.attempt_not_kept() }</p> }
+                { own_work(&attempt, *solution, stages_done == 2, panel) }
+                { content }
+            </div>
         </ToolFrame>
     }
 }

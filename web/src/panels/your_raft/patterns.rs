@@ -125,7 +125,10 @@ impl YourRaftContext<'_> {
                 <div class={classes!("paste", has_log.then_some("another"))}>{ paste }</div>
                 <p>{ if log.is_proposal { lang.proposal_lead() } else { lang.patterns_lead() } }</p>
                 { editor }
-                <div role="status">{ for preview.errors.clone() }</div>
+                <div role="status">
+                    { for preview.errors.clone() }
+                    if session.are_patterns_refused() { <p class="problem">{ lang.patterns_not_kept() }</p> }
+                </div>
                 <div class="acts">
                     { self.file_button("soft", lang.choose_log()) }
                     { button("soft", lang.save_patterns(), save) }

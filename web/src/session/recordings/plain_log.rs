@@ -43,10 +43,13 @@ impl Session {
         log.clone()
     }
 
+    /// Returns true if the browser has refused to keep the user's patterns.
+    pub(crate) fn are_patterns_refused(&self) -> bool {
+        !self.recordings.patterns.0.borrow().is_saved()
+    }
+
     pub(crate) fn set_patterns(&self, patterns: String) {
         self.ask_to_keep_storage();
-        // If saving fails, the patterns stay until the tab closes. The user can still save them as
-        // a file.
         let changed = self.recordings.patterns.0.borrow_mut().write(Some(patterns.clone()));
         let mut log = self.recordings.log.borrow_mut();
         (log.patterns, log.is_proposal) = (Some(patterns), false);
