@@ -116,6 +116,7 @@ for (const { name: version } of VERSIONS) {
 
       const author = await open(browser, url, "?memory=1&paused=1");
       await press(await tool(author, "Lessons"), "Go on writing");
+      await press(author, "Step 2 of 2");
       assert.equal(await author.getByLabel("Text of step 2").inputValue(), "Crash it.");
       for (const fragment of ["write=2", link("code.fragment")]) {
         await codeBox(await open(browser, url, `?memory=1#${fragment}`)).getByText("// 我的 Raft, not begun").waitFor();
@@ -149,7 +150,8 @@ for (const { name: version } of VERSIONS) {
     const page = await open(browser, url, `#${link("view.link")}`);
     // A later link has a digest, which shows that the run is still the same.
     if (version === "0.1.0") await notice(page, /shared by version 0\.1\.0\. Version .* run/).waitFor();
-    await panel(page).getByRole("list", { name: "Events, latest first" }).waitFor();
+    // Only this sample names a tool beside its selection.
+    if (version === "0.1.0") await panel(page).getByRole("list", { name: "Events, latest first" }).waitFor();
     await page.getByRole("button", { name: /^Peer 3/, pressed: true }).waitFor();
     assert.equal(await notice(page, /shared by/).count(), Number(version === "0.1.0"));
     const { seed, peers } = await state(page);
