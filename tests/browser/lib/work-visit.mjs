@@ -267,7 +267,7 @@ export class WorkVisit {
     const number = this.random.pick(numbers);
     if (!(await this.tab.press(new RegExp(`^Rename, .* delete Cluster ${number}$`)))) return;
     const expected = (await this.#stored()).get(number === "1" ? "raft-playground" : `raft-playground.${number - 1}`) ?? [];
-    const [download] = await Promise.all([this.tab.page.waitForEvent("download"), this.tab.press(/^Export: /)]);
+    const [download] = await Promise.all([this.tab.page.waitForEvent("download"), this.tab.press(new RegExp(`^Export: Cluster ${number}$`))]);
     const buffer = await readFile(await download.path());
     this.#assertHolds(`the export of Cluster ${number}`, buffer.toString("latin1"), expected);
     if (expected.length === 0) return;

@@ -51,9 +51,9 @@ test("after a change of the read mode, writes outlive Code, a lesson, another ch
   assert.deepEqual(await keys(page), ["mine"]);
   await tool(page, "Lessons");
   await page.locator(".stops button").first().dblclick();
-  await page.locator(".lesson .leave").waitFor();
+  await page.locator(".in-lesson").waitFor();
   assert.equal(await undoNotice(page).count(), 0);
-  await page.locator(".lesson .leave").click();
+  await returnButton(page).click();
   await page.locator(".app").waitFor();
   assert.deepEqual(await keys(page), ["mine"]);
   await choose(0);
@@ -96,9 +96,14 @@ test("Undo brings back a removed branch, and a branch that a new run has ended",
   await rewindAndPut(page, "late", "other");
   await page.locator(".diagram-button").click();
   await page.locator(".branches summary").click();
-  await page.locator(".branches li").last().getByRole("button").last().click();
-  assert.deepEqual(await keys(page), ["late"]);
+  const show = (branch) => branch.getByRole("button", { name: /^Show/ }).click();
+  const branches = page.locator(".branches li");
+  await show(branches.first());
+  await press(page, "Remove branch 2");
+  await branches.nth(1).waitFor({ state: "detached" });
   await undo(page);
+  if (!(await branches.first().isVisible())) await page.locator(".branches summary").click();
+  await show(branches.nth(1));
   assert.deepEqual(await keys(page), ["other"]);
 
   await toolbar(page, "New run");
