@@ -158,7 +158,7 @@ impl Lang {
             DraftLoss::ChangedInOtherTab => say!(self, "Another tab has replaced or discarded this tab’s lesson draft.", "另一个标签页替换或丢弃了此标签页的课程草稿。"),
             DraftLoss::LaterEdits => say!(self, "The other edits of the lesson draft were replaced.", "课程草稿的其他修改已被替换。"),
             DraftLoss::Capture(_) => say!(self, "The recording for step {step} was dropped.", "第 {step} 步的录制已丢弃。"),
-            DraftLoss::Step(_) => say!(self, "Step {step} was removed.", "第 {step} 步已删除。"),
+            DraftLoss::Step(_) => say!(self, "Step {step} of your draft was removed.", "草稿的第 {step} 步已删除。"),
             DraftLoss::Part(_, StepPart::Task) => say!(self, "The task of step {step} was removed.", "第 {step} 步的任务已删除。"),
             DraftLoss::Part(_, StepPart::Condition) => say!(self, "A condition of step {step} was removed.", "第 {step} 步的一个条件已删除。"),
             DraftLoss::Part(_, StepPart::Question) => say!(self, "The question of step {step} was removed.", "第 {step} 步的问题已删除。"),

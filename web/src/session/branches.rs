@@ -20,7 +20,10 @@ impl Session {
 
     /// `writes` is the number of the user's writes at the time when the branch was replaced.
     fn keep_again(&self, branch: u64, writes: usize) {
-        if !self.show_restored_branch(branch) {
+        // An open dialog, such as Share, must not go on describing the other branch.
+        self.count_run();
+        self.forget_past_reads();
+        if self.navigate(SessionAction::SwitchBranch(branch)).is_err() {
             return;
         }
         match self.read(Simulation::own_write_count) == writes {
@@ -30,25 +33,12 @@ impl Session {
     }
 
     pub(super) fn remove_branch(&self, id: u64) -> Result<(), TimelineError> {
-        let shown = self.read(|now| now.timeline().branch().id());
         let removed = self.simulation.borrow_mut().remove_branch(id)?;
-        let (count, was_shown) = (removed.len(), removed.iter().any(|branch| branch.id() == shown));
+        let count = removed.len();
         self.offer_undo_in_run(
             move |lang| lang.branches_removed(count),
-            move |session| {
-                restore_branches(session.simulation.borrow_mut().timeline_mut(), removed);
-                if was_shown {
-                    session.show_restored_branch(shown);
-                }
-            },
+            |session| restore_branches(session.simulation.borrow_mut().timeline_mut(), removed),
         );
         Ok(())
-    }
-
-    fn show_restored_branch(&self, id: u64) -> bool {
-        // An open dialog, such as Share, must not go on describing the other branch.
-        self.count_run();
-        self.forget_past_reads();
-        self.navigate(SessionAction::SwitchBranch(id)).is_ok()
     }
 }

@@ -27,12 +27,12 @@ struct Unsent {
 }
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct FormId {
+pub(super) enum FormId {
+    /// Like the console, this form belongs to no run. Its run may end before the text is sent.
+    NewKey,
     /// Another run may have a key of the same name. Unlike any id of the session, the seed stays
     /// the same through parking, a takeover and a reload.
-    seed: u64,
-    /// `None` for a new key.
-    key: Option<String>,
+    Value { seed: u64, key: String },
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -43,7 +43,8 @@ pub(super) struct FormText {
 
 impl FormId {
     pub(super) fn of(session: &Session, key: Option<&str>) -> Self {
-        Self { seed: session.read(|now| now.world().scenario().seed), key: key.map(Into::into) }
+        let seed = session.read(|now| now.world().scenario().seed);
+        key.map_or(Self::NewKey, |key| Self::Value { seed, key: key.into() })
     }
 
     pub(super) fn text(&self) -> Option<FormText> {
