@@ -201,6 +201,8 @@ export class WorkVisit {
     const key = this.random.pick(SHORTCUTS);
     this.#note(key);
     await this.tab.pressKey(key);
+    // Where the page has no use for Ctrl+Z, the browser takes back typing. Its Redo is the way back.
+    if (key === "Control+z" && (await this.#missing()).length > 0) await this.tab.pressKey("Control+Shift+z");
   }
 
   async switchTab() {
@@ -220,7 +222,7 @@ export class WorkVisit {
   async #returnToOwnRun() {
     await this.tab.closeDialog();
     for (let views = 0; views < 3; views += 1) {
-      if (!(await this.tab.press(/return/i, ".parked")) && !(await this.tab.press(/^Leave|^Close the lesson/))) break;
+      if (!(await this.tab.press(/return/i, ".parked")) && !(await this.tab.press(/^Leave|^Close the (editor|recording)|^Back to the playground/))) break;
     }
   }
 

@@ -95,8 +95,6 @@ test("links with garbage, too long ones and foreign files are refused in words, 
     page.getByLabel("Open a file").setInputFiles({ name: "x", mimeType: "", buffer });
   await choose(Buffer.from([0xff, 0xd8, 0xff, 0xe0, 1, 2, 3]));
   await page.getByText(/file cannot.*UTF-8.*Nothing was changed/).waitFor();
-  await choose(await readFile(new URL("../../samples/0.7.0/cluster.raft", import.meta.url)));
-  await page.getByText(/an exported cluster/).waitFor();
   await choose(Buffer.from('{"version":1,"seed":1,"peers":3,"name":"café"}', "latin1"));
   await page.getByText(/file cannot.*UTF-8.*Nothing was changed/).waitFor();
   await choose(Buffer.from("a letter to my aunt"));
@@ -107,6 +105,10 @@ test("links with garbage, too long ones and foreign files are refused in words, 
   // PowerShell saves UTF-16 with a byte-order mark.
   await choose(Buffer.from('\ufeff{"version":1,"seed":1,"peers":3}\r\n', "utf16le"));
   await page.waitForFunction(() => window.raft.state().peers.length === 3);
+  const sample = (name) => readFile(new URL(`../../samples/0.7.0/${name}`, import.meta.url));
+  await toolbar(page, "Share");
+  await choose(await sample("cluster.raft"));
+  await until(page, ({ saved, seed }, exported) => saved && seed === exported, JSON.parse(await sample("clusters.json"))["Übung 2"].seed);
 
   const fresh = await open(browser, url, "#2whatever");
   await notice(fresh, /link version .*expected 1\b/).waitFor();
