@@ -3,7 +3,7 @@
 use raft_sim::sharing::lesson::{Check, Picture};
 
 use super::{Lang, say, texts};
-use crate::lessons::draft::{DraftLoss, StepPart};
+use crate::model::draft_loss::{DraftLoss, StepPart};
 
 texts! {
     lesson_title { "Title" "标题" }

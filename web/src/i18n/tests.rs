@@ -2,8 +2,6 @@
 
 #![allow(clippy::literal_string_with_formatting_args, reason = "braces are what must not be left")]
 
-use std::path::Path;
-
 use raft_sim::evidence::Peer;
 use raft_sim::{
     ClientFault, ClockFault, Command, CrashPoint, DiskFault, Evidence, FaultClass, FilterAction,
@@ -399,6 +397,7 @@ fn texts_hold_their_arguments_in_both_languages() {
 }
 
 /// The Chinese terms of the manual, each with the synonyms that no text may use.
+#[cfg(not(target_arch = "wasm32"))]
 const CHINESE_TERMS: [(&str, &[&str]); 13] = [
     ("错误", &["缺陷"]),
     ("回复", &["回答", "响应", "回应", "应答", "答复"]),
@@ -415,9 +414,10 @@ const CHINESE_TERMS: [(&str, &[&str]); 13] = [
     ("平票", &["选票瓜分"]),
 ];
 
+#[cfg(not(target_arch = "wasm32"))]
 #[test]
 fn the_chinese_uses_one_term_for_one_thing() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let places = [
         "docs/zh",
         "sim/src/bugs/table.rs",

@@ -2,6 +2,7 @@
 
 pub mod connectivity;
 pub(crate) mod console;
+pub(crate) mod draft_loss;
 pub mod entry_text;
 pub mod first_run;
 pub(crate) mod fitted_text;

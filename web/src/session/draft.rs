@@ -10,8 +10,9 @@ use raft_sim::timeline::TimelineError;
 
 use super::Session;
 use crate::i18n::Lang;
-use crate::lessons::draft::{CaptureTarget, DraftLoss, LessonDraft, fresh_cluster};
+use crate::lessons::draft::{CaptureTarget, LessonDraft, fresh_cluster};
 use crate::lessons::{LessonAction, LessonPlayer};
+use crate::model::draft_loss::DraftLoss;
 
 /// An action of the lesson editor that affects the shown run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

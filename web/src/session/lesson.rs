@@ -95,7 +95,7 @@ impl Session {
         }
         match self.read_lesson(LessonPlayer::explored_beat).flatten() {
             Some(beat) if !self.shows_draft() => {
-                _ = Kept::ForThisTab.set(EXPLORED, &beat.to_json())
+                _ = Kept::ForThisTab.set(EXPLORED, &beat.to_json());
             }
             _ => Kept::ForThisTab.remove(EXPLORED),
         }

@@ -4,32 +4,7 @@ use raft_sim::sharing::lesson::{Check, Step};
 
 use super::LessonDraft;
 use crate::lessons::check_form;
-
-/// Steps are counted from 0.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum DraftLoss {
-    Discarded,
-    Replaced,
-    ChangedInOtherTab,
-    /// An Undo has gone back to before these edits.
-    LaterEdits,
-    Capture(usize),
-    Step(usize),
-    Part(usize, StepPart),
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum StepPart {
-    Task,
-    Condition,
-    Question,
-    Answer,
-    Reveal,
-    Commands,
-    Highlight,
-    /// The run and the moment at which the step begins.
-    Start,
-}
+use crate::model::draft_loss::{DraftLoss, StepPart};
 
 impl LessonDraft {
     /// What one edit of `before` has removed or replaced. The editor's fields undo typing themselves.

@@ -22,7 +22,7 @@ use raft_sim::sharing::lesson::{Check, Highlight, Lesson as LessonContent, Step}
 use raft_sim::{Moment, Scenario, ScenarioError, SharedRun};
 
 pub(crate) use self::capture::{Capture, CaptureTarget};
-pub(crate) use self::loss::{DraftLoss, StepPart, has_task};
+pub(crate) use self::loss::has_task;
 pub(crate) use self::texts::{LessonText, labs_of_text, text_of_labs};
 use super::inside::InsideSteps;
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};

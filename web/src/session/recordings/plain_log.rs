@@ -78,7 +78,7 @@ impl Session {
         log.patterns = Some(stored);
         if changed.needs_undo {
             self.offer_undo(Lang::patterns_changed_in_other_tab, |session| {
-                session.load_patterns(own)
+                session.load_patterns(own);
             });
         }
     }
