@@ -115,6 +115,8 @@ mod tests {
         assert_eq!(simulation.unsaved_writes(), 1);
         simulation.keep_branch();
         assert_eq!(simulation.unsaved_writes(), 2);
+        simulation.set_pushed(1);
+        simulation.set_durable(1);
         simulation.stop_saving();
         put(&mut simulation);
         assert_eq!(simulation.unsaved_writes(), 3);
