@@ -226,8 +226,7 @@ fn open_damaged_files(rounds: u32) -> u32 {
         if round % 10 < 2 {
             content.truncate(rng.position(content.len()) + 1);
         } else {
-            // Skip the byte without a checksum.
-            let used: Vec<usize> = (10..content.len()).filter(|&at| content[at] != 0).collect();
+            let used: Vec<usize> = (0..content.len()).filter(|&at| content[at] != 0).collect();
             content[used[rng.position(used.len())]] ^= 1 << rng.below(8);
         }
         fs::write(dir.file(), content).unwrap();
@@ -278,6 +277,28 @@ fn damage_to_the_last_commit_before_a_crash_is_not_taken_for_an_incomplete_write
     fs::write(dir.file(), crashed).unwrap();
     let refused = NativeStore::open(dir.file()).map(drop);
     assert!(matches!(refused, Err(Error::Damaged(_))), "{refused:?}");
+}
+
+#[test]
+fn no_flipped_bit_in_the_flags_or_a_transaction_id_undoes_the_last_commit() {
+    let dir = Dir::new("header");
+    let (mut store, mut engines) = NativeStore::open(dir.file()).unwrap();
+    for value in ["first", "second", "third"] {
+        commit(&mut store, &mut engines, &batches("vote", value), true);
+    }
+    let crashed = fs::read(dir.file()).unwrap();
+    drop(store);
+    for intact in [crashed, fs::read(dir.file()).unwrap()] {
+        for (at, bit) in [9, 168, 296].into_iter().flat_map(|at| (0..4).map(move |bit| (at, bit))) {
+            let mut content = intact.clone();
+            content[at] ^= 1 << bit;
+            fs::write(dir.file(), content).unwrap();
+            match NativeStore::open(dir.file()) {
+                Ok((_, opened)) => assert_eq!(opened, engines, "bit {bit} of byte {at}"),
+                Err(error) => assert!(matches!(error, Error::Damaged(_)), "{error}"),
+            }
+        }
+    }
 }
 
 #[test]
