@@ -7,7 +7,7 @@ use raft_node::{Options, Start};
 
 use crate::Result;
 
-pub(crate) const USAGE: &str = "usage: tcp [--data FOLDER] [--join] ID ADDRESS...";
+pub(crate) const USAGE: &str = "usage: tcp [--data FOLDER] [--new | --join] ID ADDRESS...";
 
 pub(crate) struct Arguments {
     pub(crate) id: u64,
@@ -16,22 +16,28 @@ pub(crate) struct Arguments {
     pub(crate) folder: PathBuf,
     /// Wait until a running cluster adds this peer.
     pub(crate) join: bool,
+    /// Create the journal of a new cluster, and exit.
+    pub(crate) new: bool,
 }
 
 impl Arguments {
     pub(crate) fn parse(args: &[String]) -> Result<Self> {
         let (mut folder, mut join, mut words) = ("raft-data", false, Vec::new());
-        let mut args = args.iter().map(String::as_str);
+        let (mut new, mut args) = (false, args.iter().map(String::as_str));
         while let Some(arg) = args.next() {
             match arg {
                 "--data" => folder = args.next().ok_or("--data requires a folder")?,
                 "--join" => join = true,
+                "--new" => new = true,
                 _ if arg.starts_with('-') => return Err(format!("unknown option {arg}").into()),
                 _ => words.push(arg),
             }
         }
         let [id, list @ ..] = words.as_slice() else { return Err("missing peer id".into()) };
         let id = parse_id(id)?;
+        if new && (id != 1 || join) {
+            return Err("only peer 1 takes --new, and not with --join".into());
+        }
         let first_id = if list.len() == 1 { id } else { 1 };
         let mut addresses = BTreeMap::new();
         for (id, &address) in (first_id..=u64::MAX).zip(list) {
@@ -43,7 +49,7 @@ impl Arguments {
         if !addresses.contains_key(&id) {
             return Err(format!("missing address for peer {id}").into());
         }
-        Ok(Self { id, addresses, folder: std::path::absolute(folder)?, join })
+        Ok(Self { id, addresses, folder: std::path::absolute(folder)?, join, new })
     }
 
     pub(crate) fn journal(&self) -> PathBuf {
@@ -57,10 +63,10 @@ impl Arguments {
     pub(crate) fn options(&self) -> Result<Options> {
         let (journal, list) = (self.journal(), Vec::from_iter(self.addresses.values().cloned()));
         let start = match (journal.exists(), self.join, list.len()) {
+            _ if self.new => Start::New,
             (false, true, _) | (true, _, 1) => Start::Wait(self.id),
             (false, false, 1) => {
-                let advice =
-                    "pass at least two addresses to create a cluster, or --join to join one";
+                let advice = "pass the addresses of the others, --join, or --new";
                 return Err(format!("{} does not exist: {advice}", journal.display()).into());
             }
             _ => Start::Fixed(self.id, list),

@@ -16,9 +16,11 @@ struct Demo {
 
 pub(crate) fn run(program: Program) -> Result<()> {
     let mut demo = Demo { peers: Processes::new(program)?, commands: Vec::new() };
+    demo.peers.create_cluster()?;
     for id in 1..=FIRST_MEMBERS {
         demo.start(id)?;
     }
+    demo.peers.peer(1)?.find(&format!("members {:?}", Vec::from_iter(1..=FIRST_MEMBERS)))?;
     demo.read_everywhere()?;
     let leader = demo.peers.running.iter().max_by_key(|(_, peer)| peer.led_term());
     let leader = *leader.ok_or("no peer is running")?.0;
@@ -57,10 +59,9 @@ impl Demo {
     }
 
     fn lose_and_replace(&mut self, id: u64, member: u64) -> Result<()> {
-        println!("peer {id} loses its journal and restarts with its old id");
+        println!("peer {id} loses its journal");
         self.peers.running.remove(&id);
         fs::remove_file(self.peers.journal(id))?;
-        self.fail_to_start(id)?;
 
         println!("peer 6 replaces it, knowing only its own address");
         let args = format!("--join 6 {ANY_PORT}");

@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! cargo run --example tcp                                    # five peers and a demonstration
+//! cargo run --example tcp -- --new 1 127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003      # once
 //! cargo run --example tcp -- 1 127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003      # one of three
 //! cargo run --example tcp -- --join 4 127.0.0.1:7004                             # a new member
 //! ```
@@ -11,12 +12,14 @@
 //!
 //! The arguments are the id of the peer and the addresses of all first members, in the order of
 //! their ids. A single address is the peer's own. With port 0 the system chooses the peer's own
-//! port; for another peer it means that the address is unknown until that peer gets in touch.
+//! port; for another peer it means that the address is unknown.
 //!
 //! A peer stores its journal in `raft-data/`, or in the folder after `--data`. If the journal
-//! exists, the peer continues from it. Otherwise the peer is a first member of a new cluster, or,
-//! with `--join`, waits until a member adds it. Start a new member before you add it. If you forget
-//! `--join`, the members refuse the new peer: delete its journal and start it again.
+//! exists, the peer continues from it. Otherwise it joins through the other addresses, or, with
+//! `--join`, waits until a member adds it. Start a new member before you add it.
+//!
+//! Only `--new` creates a cluster: it writes the journal of peer 1, and exits. The cluster serves
+//! once a majority of that peer's list has joined.
 //!
 //! # Typing
 //!
@@ -44,8 +47,9 @@
 //!
 //! # Limits
 //!
-//! A peer with a damaged or lost journal does not run: `:remove` it, start a peer with `--join` and
-//! a new id, and `:add` that one. Peers trust each other, on any address: there is no TLS.
+//! A peer with a damaged or lost journal cannot be the same member again: `:remove` it, start a peer
+//! with `--join` and a new id, and `:add` that one. Peers trust each other, on any address: there is
+//! no TLS.
 
 mod arguments;
 mod demo;
@@ -65,7 +69,7 @@ use tokio::sync::mpsc::{Sender, channel};
 use tracing_subscriber::filter::LevelFilter;
 
 use crate::arguments::{Arguments, USAGE};
-use crate::list::{MAX_LINE_BYTES, Printer, answer};
+use crate::list::{Append, MAX_LINE_BYTES, Printer, answer};
 
 type Result<T, E = Box<dyn Error + Send + Sync>> = std::result::Result<T, E>;
 
@@ -94,6 +98,15 @@ async fn run_peer(args: &[String]) -> Result<()> {
     log.without_time().with_level(false).with_target(false).init();
     let _lock = upgrade::run(&arguments)
         .map_err(|error| format!("{}: {error}", arguments.journal().display()))?;
+    if arguments.new {
+        let serving = args.iter().filter(|it| *it != "--new").map(String::as_str);
+        let advice =
+            format!("start the peer with these arguments: {}", Vec::from_iter(serving).join(" "));
+        let created = Node::<Append>::create(arguments.options()?).await;
+        created.map_err(|error| format!("{error}; {advice}"))?;
+        println!("created the cluster; {advice}");
+        return Ok(());
+    }
     let node = Node::start(arguments.options()?).await?;
     println!("listens {}", node.address());
     if !node.address().ip().is_loopback() {

@@ -137,6 +137,11 @@ impl Processes {
         Ok(args.join(" "))
     }
 
+    /// Writes the journal of peer 1.
+    pub(crate) fn create_cluster(&self) -> Result<()> {
+        self.spawn(&format!("--new 1 {ANY_PORT}"))?.find("created ").map(drop)
+    }
+
     /// Starts a peer that is expected to run, and returns its address.
     pub(crate) fn start(&mut self, id: u64, args: &str) -> Result<String> {
         let process = self.spawn(args)?;

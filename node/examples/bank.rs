@@ -1,4 +1,4 @@
-//! A replicated bank: `bank --data DIR --listen ADDRESS [--new | --join ADDRESS]`.
+//! A replicated bank: `bank --data DIR --new` once, and then `bank --data DIR [--join ADDRESS]`.
 
 use raft_node::{Command, Node, Options, Result, State, Table};
 

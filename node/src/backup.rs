@@ -12,8 +12,8 @@ use raft_kv::{Engines, MemEngine, PeerStorage, Record, StoreRules, key_layout};
 use crate::bootstrap::REGION;
 use crate::error::{Error, Result};
 use crate::identity::Identity;
-use crate::machine::{self, IDEMPOTENCY_FAMILY, Program};
-use crate::state::{State, USER_FAMILY};
+use crate::machine::{self, Program};
+use crate::state::{IDEMPOTENCY_FAMILY, State, USER_FAMILY};
 use crate::wire::Call;
 
 /// Its last byte is the version of the format.

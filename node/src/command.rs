@@ -11,7 +11,8 @@ pub trait Command: Serialize + DeserializeOwned + Send + 'static {
     /// What the writer gets back.
     type Reply: Serialize + DeserializeOwned + Send;
 
-    /// The version of this program's commands. Raise it when you add one.
+    /// The version of this program. Raise it when you add a command, or a field to a row. A leader
+    /// with a lower version then refuses to erase that field.
     const VERSION: u32 = 0;
 
     /// Runs on the leader before the commit, and again on the next leader if the first one fails.

@@ -226,6 +226,8 @@ impl Driver {
     }
 
     fn end(self, result: Result<()>) {
+        let erased = self.member.removed_identity().map(|it| self.io.disk.erase_all_but(it));
+        let result = erased.unwrap_or(Ok(())).and(result);
         // Whoever learns of the end may open the file at once.
         let closed = catch_panic(|| drop(self.io)).map_err(Error::Apply);
         let result = result.and(closed).inspect_err(|error| tracing::error!("stopped: {error}"));

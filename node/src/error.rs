@@ -16,8 +16,9 @@ pub enum Error {
     /// This member cannot serve the request now. It is safe to retry, here or at another member.
     #[error("{0}")]
     Unavailable(String),
-    /// Too many requests are waiting. It is safe to retry.
-    #[error("overloaded: too many pending requests")]
+    /// Too many requests are waiting, or recent idempotency keys fill their memory. It is safe to
+    /// retry.
+    #[error("overloaded: too many pending requests or recent idempotency keys")]
     Overloaded,
     /// The request takes effect once or never.
     #[error("the outcome is unknown: {0}")]

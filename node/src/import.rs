@@ -14,9 +14,9 @@ use crate::command::Command;
 use crate::data;
 use crate::error::{Error, Result};
 use crate::identity::Identity;
+use crate::json;
 use crate::machine::Program;
 use crate::rng::random_id;
-use crate::state::to_json;
 use crate::wire::{Batch, Call};
 
 /// One member's Raft state, from which [`write`](Self::write) makes a node's file.
@@ -83,9 +83,8 @@ impl<C: Command> Import<C> {
 
     fn identity(&self) -> Result<Identity> {
         let disk = self.disk_ids.get(&self.id).copied().map_or_else(random_id, Ok)?;
-        let founders = vec![String::new(); self.first_members];
-        let mut identity =
-            Identity { founders, program: Some(C::name().into()), ..Identity::new(self.id, disk) };
+        let mut identity = Identity::new(self.id, disk, C::name());
+        identity.founders = vec![String::new(); self.first_members];
         for id in self.voters.iter().filter(|&&id| id != self.id) {
             let contact = identity.others.entry(*id).or_default();
             contact.address = self.addresses.get(id).cloned().unwrap_or_default();
@@ -113,7 +112,8 @@ impl<C: Command> Import<C> {
 }
 
 fn encode_batch<C: Command>(commands: &[C]) -> Result<Vec<u8>> {
-    let calls = commands.iter().map(|it| Ok(Call { json: to_json(it)?, ..Call::default() }));
+    let calls =
+        commands.iter().map(|it| Ok(Call { json: json::encode_command(it)?, ..Call::default() }));
     let calls = calls.collect::<Result<_, _>>().map_err(Error::Refused)?;
     Ok(Batch { calls, ..Batch::default() }.encode_to_vec())
 }

@@ -6,11 +6,13 @@ use std::sync::Arc;
 
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
-use tokio_rustls::rustls::pki_types::ServerName;
+use tokio_rustls::rustls::CommonState;
+use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 
 use crate::address;
-use crate::certificates::Certificates;
+use crate::certificates::{Certificates, Endpoints};
 use crate::error::Result;
+use crate::expiry::UntilExpiry;
 use crate::options::{Options, Tls};
 
 pub(crate) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
@@ -46,8 +48,11 @@ impl Security {
     pub(crate) async fn accept(&self, socket: TcpStream) -> io::Result<Box<dyn Stream>> {
         socket.set_nodelay(true)?;
         let Self::Tls(certificates) = self else { return Ok(Box::new(socket)) };
-        let (acceptor, _) = certificates.current();
-        Ok(Box::new(acceptor.accept(socket).await?))
+        let Endpoints { acceptor, client_verifier, .. } = certificates.current();
+        let stream = acceptor.accept(socket).await?;
+        let (leaf, issuers) = chain(stream.get_ref().1)?;
+        let verify = move |now| client_verifier.verify_client_cert(&leaf, &issuers, now).map(drop);
+        Ok(Box::new(UntilExpiry::new(stream, Box::new(verify))))
     }
 
     pub(crate) async fn connect(&self, address: &str) -> io::Result<Box<dyn Stream>> {
@@ -61,7 +66,21 @@ impl Security {
         socket.set_nodelay(true)?;
         let Self::Tls(certificates) = self else { return Ok(Box::new(socket)) };
         let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
-        let (_, connector) = certificates.current();
-        Ok(Box::new(connector.connect(name, socket).await?))
+        let Endpoints { connector, server_verifier, .. } = certificates.current();
+        let stream = connector.connect(name.clone(), socket).await?;
+        let (leaf, issuers) = chain(stream.get_ref().1)?;
+        let verify = move |now| {
+            server_verifier.verify_server_cert(&leaf, &issuers, &name, &[], now).map(drop)
+        };
+        Ok(Box::new(UntilExpiry::new(stream, Box::new(verify))))
     }
+}
+
+/// The certificate of the other end, and those of its issuers.
+fn chain(
+    connection: &CommonState,
+) -> io::Result<(CertificateDer<'static>, Vec<CertificateDer<'static>>)> {
+    let chain = connection.peer_certificates().and_then(<[_]>::split_first);
+    let (leaf, issuers) = chain.ok_or_else(|| io::Error::other("no certificate"))?;
+    Ok((leaf.clone(), issuers.into()))
 }

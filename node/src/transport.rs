@@ -13,7 +13,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWriteExt as _, BufReader, Buf
 use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Handle;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
@@ -25,6 +25,8 @@ use crate::wire::{Body, PREAMBLE, Packet};
 const KEEPALIVE: Duration = Duration::from_secs(1);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 const RECONNECT_PAUSE: Duration = Duration::from_millis(50);
+/// The number of connections limits frames up to this size well enough.
+const SMALL_FRAME_BYTES: usize = 64 << 10;
 
 /// A frame with its share of the queue.
 type Queued = (Vec<u8>, OwnedSemaphorePermit);
@@ -216,14 +218,15 @@ pub(crate) async fn listen(
     let shared = Arc::new((
         security,
         Arc::new(Semaphore::new(QUEUE_BYTES)),
+        Semaphore::new(QUEUE_BYTES),
         deliver,
         LastWarning::default(),
     ));
     let serve = |socket| {
         let shared = shared.clone();
         async move {
-            let (security, room, deliver, reported) = &*shared;
-            if let Err(error) = read_frames(socket, security, room, deliver).await {
+            let (security, room, reading_room, deliver, reported) = &*shared;
+            if let Err(error) = read_frames(socket, security, room, reading_room, deliver).await {
                 reported.connection_failed(&error);
             }
         }
@@ -235,6 +238,7 @@ async fn read_frames(
     socket: TcpStream,
     security: &Security,
     room: &Arc<Semaphore>,
+    reading_room: &Semaphore,
     deliver: &impl Fn(Packet, OwnedSemaphorePermit),
 ) -> io::Result<()> {
     let stream = timeout(KEEPALIVE_TIMEOUT, security.accept(socket)).await??;
@@ -244,7 +248,8 @@ async fn read_frames(
         let mut reader = BufReader::new(reader);
         timeout(KEEPALIVE_TIMEOUT, read_preamble(&mut reader)).await??;
         loop {
-            let frame = timeout(SOCKET_TIMEOUT, read_frame(&mut reader)).await??;
+            let (frame, _reading) =
+                timeout(SOCKET_TIMEOUT, read_frame(&mut reader, reading_room)).await??;
             if room.available_permits() < queue_share(frame.len()) as usize {
                 warn_throttled!("not reading from peers: the receive queue is full");
             }
@@ -263,12 +268,34 @@ async fn read_frames(
     tokio::select! { result = read => result, result = keep_alive => result }
 }
 
-async fn read_frame(reader: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
-    let length = reader.read_u32().await? as usize;
-    if length > FRAME_BYTES {
-        return Err(invalid("frame too large"));
-    }
-    let mut frame = vec![0; length];
+/// A large frame gets its memory only once `room` has counted it. Small ones never wait for those,
+/// so senders that stop in the middle of a frame hold up no heartbeat.
+async fn read_frame<'a>(
+    reader: &mut (impl AsyncRead + Unpin),
+    room: &'a Semaphore,
+) -> io::Result<(Vec<u8>, Option<SemaphorePermit<'a>>)> {
+    let length = reader.read_u32().await?;
+    let share = match length as usize {
+        ..=SMALL_FRAME_BYTES => None,
+        bytes if bytes > FRAME_BYTES => return Err(invalid("frame too large")),
+        _ => Some(room.acquire_many(length).await.map_err(io::Error::other)?),
+    };
+    let mut frame = vec![0; length as usize];
     reader.read_exact(&mut frame).await?;
-    Ok(frame)
+    Ok((frame, share))
+}
+
+#[tokio::test]
+async fn a_large_frame_waits_for_room_and_a_small_one_does_not() {
+    let room = Semaphore::new(SMALL_FRAME_BYTES);
+    for length in [SMALL_FRAME_BYTES, SMALL_FRAME_BYTES + 1] {
+        let bytes = [&u32::try_from(length).unwrap().to_be_bytes()[..], &vec![0; length]].concat();
+        let mut reader = &bytes[..];
+        let is_read = tokio::select! {
+            biased;
+            frame = read_frame(&mut reader, &room) => frame.is_ok(),
+            () = async {} => false,
+        };
+        assert_eq!(is_read, length == SMALL_FRAME_BYTES);
+    }
 }

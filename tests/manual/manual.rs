@@ -12,7 +12,7 @@ use raft_core::{
     Config, Error, Event, Malformed, MemStorage, RawNode, ReadOnly, Ready, StartError, StateRole,
     Storage, StorageError, describe, storage_kit,
 };
-use raft_node::{Command, Node, Options, State, Test};
+use raft_node::{Command, Node, Options, Start, State, Test};
 use raft_sim::Scenario;
 
 type Outcome = Result<(), Box<dyn std::error::Error>>;
@@ -99,6 +99,9 @@ fn paths_of_the_node() {
     let _ = (Options::from_args, |start| Options::new("data", start));
     let _ = Test::new(|_| Pay::default()).upgraded_from(|_| Pay::default());
     fields!(Options::command_timeout);
+    variants!(Start::New, Start::Existing, Start::Fixed, Start::Join);
+    type Node = raft_node::Node<Pay>;
+    let _ = Node::create;
     // The manual calls this `Command::VERSION`, which Rust can only name with a type.
     let _ = <Pay as Command>::VERSION;
 }

@@ -14,8 +14,6 @@ use crate::sh;
 
 /// The commit of the latest release.
 const LATEST: &str = "54b4542f";
-/// The commit of 0.4.0, the first release with a node.
-const FIRST_NODE: &str = "c52ac346";
 
 /// A commit, a workload, and a count in which that commit is known to be worse than another.
 const REGRESSIONS: [(&str, &str, &str, &str); 7] = [
@@ -71,21 +69,17 @@ pub(crate) fn check(project: &Project) -> Result<()> {
     sh::run(&mut sh::command(program, &project.root))
 }
 
-/// Builds `raft-kv-server` of 0.4.0, the first release that has it, and of the latest release.
+/// Builds `raft-kv-server` of the latest release.
 ///
 /// # Errors
-/// The history lacks one of them, or it does not compile.
-pub(crate) fn servers(project: &Project) -> Result<[PathBuf; 2]> {
-    Ok([server(project, FIRST_NODE)?, server(project, LATEST)?])
-}
-
-fn server(project: &Project, commit: &str) -> Result<PathBuf> {
-    let folder = project.target_dir().join("releases").join(format!("server-{commit}"));
+/// The history lacks it, or it does not compile.
+pub(crate) fn server(project: &Project) -> Result<PathBuf> {
+    let folder = project.target_dir().join("releases").join(format!("server-{LATEST}"));
     let program = sh::executable(&folder.join("target").join("debug"), "raft-kv-server");
     if !program.is_file() {
         sh::empty_folder(&folder)?;
         let mut git = sh::command("git", &project.root);
-        sh::run(git.args(["archive", "-o"]).arg(folder.join("tree.tar")).arg(commit))?;
+        sh::run(git.args(["archive", "-o"]).arg(folder.join("tree.tar")).arg(LATEST))?;
         sh::run(sh::command("tar", &folder).args(["-xf", "tree.tar"]))?;
         let build = ["build", "--locked", "-p", "raft-node", "--target-dir", "target"];
         sh::run(project.cargo().current_dir(&folder).args(build))?;

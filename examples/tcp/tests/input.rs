@@ -24,6 +24,7 @@ fn each_bad_argument_is_named() {
         ("--join", "peer id"),
         ("--data", "--data"),
         ("--jion 1 a:1", "option --jion"),
+        ("--new 2 a:1 b:2", "--new"),
         ("0 a:1 b:2", "id \"0\""),
         ("a:1 b:2", "id \"a:1\""),
         ("1", "peer 1"),

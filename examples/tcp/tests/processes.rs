@@ -24,9 +24,8 @@ fn one_peer() {
     let Ok(args) = env::var(PEER_ARGS) else { return };
     // The test harness may have begun a line.
     println!();
-    let error = crate::run_peer(&args.lines().map(str::to_owned).collect::<Vec<_>>()).unwrap_err();
-    eprintln!("error: {error}");
-    process::exit(1);
+    let result = crate::run_peer(&args.lines().map(str::to_owned).collect::<Vec<_>>());
+    process::exit(result.inspect_err(|error| eprintln!("error: {error}")).is_err().into());
 }
 
 #[test]
@@ -37,12 +36,13 @@ fn the_demonstration_gets_the_answers_that_it_expects() {
 #[test]
 fn a_peer_survives_bad_bytes_and_a_second_start() {
     let mut peers = Processes::new(program).unwrap();
+    peers.create_cluster().unwrap();
     let first = peers.start(1, &format!("1 {ANY_PORT} {ANY_PORT}")).unwrap();
     peers.start(2, &format!("2 {first} {ANY_PORT}")).unwrap();
     assert_eq!(peers.peer(1).unwrap().ask("a").unwrap(), "done: a");
 
     let error = peers.spawn(&format!("1 {ANY_PORT}")).unwrap().failure().unwrap();
-    assert!(error.contains("in use"), "{error}");
+    assert!(error.contains("already running"), "{error}");
     let error = peers.spawn(&format!("3 {ANY_PORT}")).unwrap().failure().unwrap();
     assert!(error.contains("--join") && !peers.journal(3).exists(), "{error}");
     TcpStream::connect(first).unwrap().write_all(b"RAFTNOD1\xff\xff\xff\xff").unwrap();
@@ -54,8 +54,10 @@ fn a_peer_survives_bad_bytes_and_a_second_start() {
 #[test]
 fn each_bad_line_is_refused_with_a_reason_and_changes_nothing() {
     let mut peers = Processes::new(program).unwrap();
+    peers.create_cluster().unwrap();
     let first = peers.start(1, &format!("1 {ANY_PORT} {ANY_PORT}")).unwrap();
     peers.start(2, &format!("2 {first} {ANY_PORT}")).unwrap();
+    assert_eq!(peers.peer(2).unwrap().ask(":show").unwrap(), "all: ");
     for (line, reason) in [
         (":shwo", ":show"),
         (":add 0", "id \"0\""),

@@ -41,6 +41,9 @@ impl Cluster {
             };
             let mut command = Command::new(program);
             command.args(args.split(' ')).arg(cluster.folder.path().join(id.to_string()));
+            if !is_etcd && id == 1 {
+                Command::new(program).args(command.get_args()).arg("--new").output()?;
+            }
             cluster.children.push(command.stderr(Stdio::null()).spawn()?);
         }
         for _ in 0..300 {

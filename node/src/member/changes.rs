@@ -25,7 +25,8 @@ impl Member {
         id: u64,
         address: String,
     ) {
-        let change = Change::Add { id, contact: Contact { address, ..Contact::default() } };
+        let contact = Contact { address, ..Contact::default() };
+        let change = Change::Add { id, contact, position: 0 };
         let obstacle = self.obstacle(&change);
         self.queue_change(request, deadline, change, obstacle);
     }
@@ -70,7 +71,7 @@ impl Member {
             return;
         }
         self.changes[0].retry_at = Some(self.ticks + 2);
-        if let Change::Add { id, contact } = &change {
+        if let Change::Add { id, contact, .. } = &change {
             let invite = Control::Invite { address: self.identity.own.address.clone() };
             self.send_to(contact.address.clone(), *id, 0, Body::Control(invite));
             if contact.disk == 0 {
@@ -91,7 +92,8 @@ impl Member {
     }
 
     pub(super) fn receive_invited(&mut self, from: u64, node: &Contact, mismatch: Option<String>) {
-        if let Some(Change::Add { id, contact }) = self.changes.front_mut().map(|it| &mut it.change)
+        if let Some(Change::Add { id, contact, .. }) =
+            self.changes.front_mut().map(|it| &mut it.change)
             && (*id, contact.disk) == (from, 0)
         {
             match mismatch {
@@ -123,7 +125,9 @@ impl Member {
                     Error::Unknown(format!("node {id} is a learner and has not caught up yet"))
                 }
                 _ if pending.asked_in.is_some() => Error::Unknown(error.to_string()),
-                Change::Add { id, contact } if contact.disk == 0 && pending.retry_at.is_some() => {
+                Change::Add { id, contact, .. }
+                    if contact.disk == 0 && pending.retry_at.is_some() =>
+                {
                     Error::Refused(format!(
                         "no node with id {id} is waiting to join at {}",
                         contact.address

@@ -71,6 +71,6 @@ impl Member {
 
 pub(super) fn error(index: u64) -> Error {
     Error::Damaged(format!(
-        "the state at entry {index} has diverged from the majority. Remove this member and rejoin with an empty folder"
+        "the state at entry {index} has diverged from the majority. Keep a copy of this folder, remove this member and rejoin with an empty folder"
     ))
 }

@@ -17,6 +17,9 @@ pub enum FindingKind {
     Node,
     /// There was no seed, or each command returned an error.
     NothingTested,
+    /// The earlier program would erase a field of a row, and has the same
+    /// [`VERSION`](crate::Command::VERSION), so nothing stops it.
+    ErasedField,
 }
 
 /// A failed run, made as small as possible.

@@ -20,10 +20,11 @@ pub use self::finding::{Finding, FindingKind};
 use self::plan::{Generator, Plan};
 use self::reference::{Demands, Execution, Rule};
 use crate::command::Command;
-use crate::fingerprint;
+use crate::fingerprint::Fingerprint;
+use crate::json;
 use crate::machine::Program;
 use crate::rng::Rng;
-use crate::state::{State, to_json};
+use crate::state::State;
 use crate::wire::Call;
 
 /// A run is too short to show a clock that counts seconds. So the logs of the first runs are
@@ -57,7 +58,8 @@ impl<C: Command> Test<C> {
 
     /// Starts each cluster with an earlier version of the program, whose clients write the commands
     /// that `generate` makes. Members are upgraded one by one. If both versions have the same
-    /// [`VERSION`](Command::VERSION), members are also rolled back. The two types may differ in name.
+    /// [`VERSION`](Command::VERSION), members are also rolled back, and the earlier one must erase
+    /// no field of a row. The two types may differ in name.
     pub fn upgraded_from<Old: Command>(
         mut self,
         generate: impl Fn(&mut Rng) -> Old + 'static,
@@ -185,11 +187,8 @@ impl<C: Command> Test<C> {
 fn generator<C: Command>(generate: impl Fn(&mut Rng) -> C + 'static) -> Generator {
     Box::new(move |rng| {
         let command = generate(rng);
-        Ok(Call {
-            json: to_json(&command)?,
-            fingerprints: Vec::from_iter(fingerprint::of_command(&command)),
-            since_version: command.since_version(),
-            ..Call::default()
-        })
+        let (json, since_version) = (json::encode_command(&command)?, command.since_version());
+        let (fingerprint, checksums) = Fingerprint::of(&command, &json, None);
+        Ok(Call { json, since_version, fingerprint, checksums, ..Call::default() })
     })
 }

@@ -44,7 +44,7 @@ impl Network {
     }
 
     pub(super) fn send(&mut self, now_ms: u64, from: usize, address: &str, packet: Packet) {
-        let Ok((_, port)) = crate::address::split(address) else { return };
+        let Ok(("node", port)) = crate::address::split(address) else { return };
         let (to, Faults { partition, cut_inbound, unreliable }) =
             (usize::from(port) - 1, &self.faults);
         if ((partition >> from) ^ (partition >> to) | cut_inbound >> to) & 1 == 1 {

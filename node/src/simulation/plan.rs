@@ -70,12 +70,14 @@ pub(super) enum Action {
     Restore,
     /// Replaces the cluster by one from the disks of all its members.
     Recover,
+    /// Moves each member to the next machine, all at once, with a new list of peers.
+    Move,
     /// Wipes the members in this bit set and reuses their command lines. Then repairs the cluster.
     Wipe {
         set: u8,
-        are_survivors_late: bool,
-        /// If true, the first of them restores a backup instead.
-        restores: bool,
+        are_survivors_down: bool,
+        /// What a client writes at each of them.
+        calls: Vec<Call>,
     },
 }
 
@@ -117,13 +119,14 @@ impl Plan {
                     Action::Install(rng.below(versions.len()).max(rng.below(versions.len())))
                 }
                 107 if has_disasters => Action::Backup,
-                108 if has_disasters => match rng.below(5) {
+                108 if has_disasters => match rng.below(6) {
                     0 => Action::Restore,
                     1 => Action::Recover,
+                    2 => Action::Move,
                     kind => Action::Wipe {
                         set: rng.below(1 << MACHINES),
-                        are_survivors_late: kind == 2,
-                        restores: kind == 3,
+                        are_survivors_down: kind > 3,
+                        calls: calls(rng, None)?,
                     },
                 },
                 _ => Action::Retry { age: rng.below(4) },
@@ -191,10 +194,8 @@ impl fmt::Display for Step {
             Action::Backup => write!(f, "node {node} takes a backup"),
             Action::Restore => write!(f, "node {node} restores the last backup"),
             Action::Recover => write!(f, "node {node} recovers from all disks"),
-            Action::Wipe { set, restores, .. } => {
-                let then = if *restores { ", and one restores a backup" } else { "" };
-                write!(f, "nodes {:?} lose their disks{then}", nodes(*set))
-            }
+            Action::Move => write!(f, "all members move to other addresses"),
+            Action::Wipe { set, .. } => write!(f, "nodes {:?} lose their disks", nodes(*set)),
             Action::Read => write!(f, "node {node} reads"),
             Action::Start(_) => write!(f, "node {node} starts"),
             Action::Add(other) => write!(f, "node {node} adds node {}", other + 1),

@@ -10,8 +10,8 @@ use crate::wire::Call;
 
 impl Cluster<'_> {
     pub(super) fn run(&mut self, plan: &Plan) -> Verdict {
-        let (founders, mut tick) = (Vec::from_iter(0..plan.founders), 0);
-        founders.iter().for_each(|&machine| self.found(machine, &founders));
+        self.create(&Vec::from_iter(0..plan.founders), Start::New);
+        let mut tick = 0;
         for step in &plan.steps {
             self.pass(step.tick - std::mem::replace(&mut tick, step.tick))?;
             self.recorder.iter().for_each(|recorder| recorder.note(&step.to_string()));
@@ -54,14 +54,18 @@ impl Cluster<'_> {
             Action::Backup => self.back_up(machine),
             Action::Restore => self.restore(machine),
             Action::Recover => self.recover(machine),
-            Action::Wipe { set, are_survivors_late, restores } => {
-                let verdict = self.lose_disks(set, are_survivors_late, restores);
+            Action::Move => {
+                let verdict = self.move_all();
+                self.judge(|_| verdict);
+            }
+            Action::Wipe { set, are_survivors_down, ref calls } => {
+                let verdict = self.lose_disks(set, are_survivors_down, calls);
                 self.judge(|_| verdict);
             }
         }
     }
 
-    fn write(&mut self, machine: usize, calls: &[Call], term: Option<u64>) {
+    pub(super) fn write(&mut self, machine: usize, calls: &[Call], term: Option<u64>) {
         let call = Call { term, ..calls[self.machines[machine].version].clone() };
         self.writes_with_keys.extend(call.idempotency_key.is_some().then(|| call.clone()));
         self.request(machine, Request::Write(call));

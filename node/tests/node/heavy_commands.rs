@@ -9,7 +9,7 @@ use raft_node::{Command, Node, Start, State, Table};
 use serde::{Deserialize, Serialize};
 use tempfile::{TempDir, tempdir};
 
-use crate::library::options;
+use crate::library::{launch, options};
 
 const ROWS: Table<u32, String> = Table::new("rows");
 const ELECTION_TIMEOUT_MS: u64 = 1500;
@@ -45,7 +45,7 @@ async fn three(folder: &TempDir, election_timeout_ms: u64) -> Vec<Node<Heavy>> {
         let start = nodes.first().map_or(Start::New, |it| Start::Join(it.address().to_string()));
         let mut options = options(folder.path(), name, start);
         options.election_timeout = Duration::from_millis(election_timeout_ms);
-        nodes.push(Node::start(options).await.unwrap());
+        nodes.push(launch(options).await.unwrap());
     }
     while nodes[2].members().await.unwrap().iter().any(|member| !member.voter) {}
     nodes

@@ -3,11 +3,11 @@
 use std::sync::mpsc::channel;
 use std::time::Duration;
 
-use raft_node::{Node, Start};
+use raft_node::Start;
 use tempfile::tempdir;
 use tokio::task::yield_now;
 
-use crate::library::{Push, options, push};
+use crate::library::{Push, launch, options, push};
 use crate::proxy::Proxy;
 
 const ELECTION_TIMEOUT_MS: u64 = 200;
@@ -21,7 +21,7 @@ async fn a_learner_whose_thread_is_busy_is_not_removed() {
         let mut options = options(folder.path(), name, start);
         options.election_timeout = Duration::from_millis(ELECTION_TIMEOUT_MS);
         options.advertise = advertise;
-        Node::<Push>::start(options)
+        launch::<Push>(options)
     };
     let leader = start("1", Start::New, None).await.unwrap();
     leader.write(push(&"x".repeat(STATE_BYTES))).await.unwrap();

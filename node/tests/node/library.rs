@@ -40,8 +40,17 @@ pub(crate) fn options(folder: &Path, name: &str, start: Start) -> Options {
     options
 }
 
+/// Creates the cluster first, if `options` say so.
+pub(crate) async fn launch<C: Command>(mut options: Options) -> Result<Node<C>, Error> {
+    if matches!(options.start, Start::New | Start::Restore(_) | Start::Recover(_)) {
+        Node::<C>::create(options.clone()).await?;
+        options.start = Start::Existing;
+    }
+    Node::start(options).await
+}
+
 async fn start(folder: &Path, name: &str, start: Start) -> Result<Node<Push>, Error> {
-    Node::start(options(folder, name, start)).await
+    launch(options(folder, name, start)).await
 }
 
 pub(crate) fn through(node: &Node<Push>) -> Start {
@@ -77,12 +86,16 @@ async fn a_cluster_grows_serves_at_any_member_and_follows_one_that_moves() {
     nodes[0].shutdown().await.unwrap();
     assert!(matches!(nodes[0].write(push("x")).await, Err(Error::Unavailable(_))));
     assert_eq!(nodes[1].write(push("y")).await, Ok(901));
-    let moved = start(folder.path(), "1", Start::New).await.unwrap();
+    let moved = start(folder.path(), "1", Start::Existing).await.unwrap();
     assert_eq!(items(&moved).await.len(), 901);
     moved.remove(3).await.unwrap();
     assert_eq!(nodes[2].stopped().await, Err(Error::Removed));
     assert_eq!(nodes[2].write(push("x")).await, Err(Error::Removed));
-    assert_eq!(start(folder.path(), "3", Start::New).await.err(), Some(Error::Removed));
+    for _ in 0..2 {
+        let file = fs::read(folder.path().join("3/node.redb")).unwrap();
+        assert!(!file.windows(b"items".len()).any(|it| it == b"items"));
+        assert_eq!(start(folder.path(), "3", Start::Existing).await.err(), Some(Error::Removed));
+    }
 }
 
 #[tokio::test]
@@ -90,11 +103,24 @@ async fn a_cluster_of_one_does_not_pretend_to_join_another() {
     let folder = tempfile::tempdir().unwrap();
     let real = start(folder.path(), "real", Start::New).await.unwrap();
     start(folder.path(), "slip", Start::New).await.unwrap().shutdown().await.unwrap();
-    let list = Start::Fixed(1, vec!["127.0.0.1:0".into(), real.address().to_string()]);
-    for how in [through(&real), list] {
-        let error = start(folder.path(), "slip", how).await.unwrap_err().to_string();
-        assert!(error.contains("separate cluster"), "{error}");
-    }
+    let error = start(folder.path(), "slip", through(&real)).await.unwrap_err().to_string();
+    assert!(error.contains("separate cluster"), "{error}");
+}
+
+#[tokio::test]
+async fn only_create_begins_a_cluster_and_only_where_a_node_has_found_none() {
+    let folder = tempdir().unwrap();
+    let new = options(folder.path(), "1", Start::New);
+    assert!(matches!(Node::<Push>::start(new.clone()).await, Err(Error::Config(_))));
+    assert!(!new.data.exists());
+    let list = Start::Fixed(1, vec!["127.0.0.1:0".into()]);
+    let waiting = start(folder.path(), "1", list.clone()).await.unwrap();
+    assert_eq!(waiting.status().await.unwrap().members, []);
+    assert!(matches!(Node::<Push>::create(new.clone()).await, Err(Error::Config(_))));
+    waiting.shutdown().await.unwrap();
+    Node::<Push>::create(new.clone()).await.unwrap();
+    assert!(matches!(Node::<Push>::create(new).await, Err(Error::Config(_))));
+    assert_eq!(start(folder.path(), "1", list).await.unwrap().write(push("a")).await, Ok(1));
 }
 
 #[tokio::test]
@@ -139,7 +165,7 @@ async fn a_panic_in_a_read_or_a_command_fails_only_that_request() {
     let [a, poison, b] = ["a", "poison", "b"].map(|it| node.write(push(it)));
     assert!(matches!(tokio::join!(biased; a, poison, b), (Ok(1), Err(Error::Refused(_)), Ok(2))));
     node.shutdown().await.unwrap();
-    assert_eq!(items(&start(folder.path(), "1", Start::New).await.unwrap()).await, "ab");
+    assert_eq!(items(&start(folder.path(), "1", Start::Existing).await.unwrap()).await, "ab");
 }
 
 #[tokio::test]
@@ -157,9 +183,9 @@ async fn the_data_of_another_program_enters_only_if_it_is_adopted() {
     let survivor = Start::Recover(vec![folder.join("1")]);
     for (name, how) in [("2", Start::Restore(file)), ("3", survivor), ("1", Start::Existing)] {
         let mut options = options(folder, name, how);
-        assert!(matches!(Node::<Planted>::start(options.clone()).await, Err(Error::Config(_))));
+        assert!(matches!(launch::<Planted>(options.clone()).await, Err(Error::Config(_))));
         options.adopt_data_of = Some("Push".into());
-        let node = Node::<Planted>::start(options).await.unwrap();
+        let node = launch::<Planted>(options).await.unwrap();
         assert_eq!(node.read(|state| ITEMS.get(state, &1)).await, Ok(Some("a".into())));
     }
 }
@@ -187,8 +213,8 @@ async fn only_the_owner_can_read_the_data() {
     use std::os::unix::fs::PermissionsExt as _;
     let folder = tempdir().unwrap();
     let paths = ["1", "1/node.redb"].map(|it| folder.path().join(it));
-    for _ in 0..2 {
-        start(folder.path(), "1", Start::New).await.unwrap().shutdown().await.unwrap();
+    for how in [Start::New, Start::Existing] {
+        start(folder.path(), "1", how).await.unwrap().shutdown().await.unwrap();
         let modes =
             paths.each_ref().map(|it| fs::metadata(it).unwrap().permissions().mode() & 0o777);
         assert_eq!(modes, [0o700, 0o600]);
@@ -210,8 +236,10 @@ async fn a_damaged_file_is_named_and_never_taken_for_a_new_one() {
         .for_each(|at| flipped[at] ^= 1);
     for bytes in [&flipped[..], &intact[..intact.len() / 2], &[], b"text"] {
         fs::write(&path, bytes).unwrap();
-        let result = start(folder.path(), "1", Start::New).await;
-        assert!(matches!(result, Err(Error::Damaged(_))), "{} bytes: {result:?}", bytes.len());
+        for how in [Start::Existing, Start::New] {
+            let result = start(folder.path(), "1", how).await;
+            assert!(matches!(result, Err(Error::Damaged(_))), "{} bytes: {result:?}", bytes.len());
+        }
     }
 }
 
@@ -254,19 +282,20 @@ async fn each_bad_command_line_is_named_and_creates_nothing() {
     let folder = tempdir().unwrap();
     let data = folder.path().join("data");
     for (line, expected) in [
-        ("--listen 127.0.0.1:0", "--new, --join or --peers"),
+        ("--listen 127.0.0.1:0", "--peers or --join"),
         ("--new --join 127.0.0.1:0", "cannot be used with"),
-        ("--new --id 2", "--id"),
+        ("--new --id 2", "--peers"),
+        ("--insecure --abandon-cluster 1f", "data --insecure"),
         ("--new --listen 7100", "address \"7100\""),
         ("--new --listen 127.0.0.1:0 --advertise node.invalid:1", "--insecure"),
         ("--join 127.0.0.1:0", "connect to"),
         ("--peers 127.0.0.1:0 --id 2", "member 2"),
         ("--new --tls-cert a", "--tls-key"),
-        ("--new --tls-cert a --tls-key b --tls-ca c", "c cannot"),
+        ("--tls-cert a --tls-key b --tls-ca c", "c cannot"),
         ("--new --election-timeout-ms 0", "50 and 10000"),
     ] {
         let args = ["--data", data.to_str().unwrap()].into_iter().chain(line.split(' '));
-        let error = async { Node::<Push>::start(Options::parse(args)?).await }.await.unwrap_err();
+        let error = async { launch::<Push>(Options::parse(args)?).await }.await.unwrap_err();
         assert!(error.to_string().contains(expected) && !data.exists(), "{line}: {error}");
     }
 }

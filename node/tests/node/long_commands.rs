@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use tempfile::tempdir;
 use tokio::task::yield_now;
 
-use crate::library::options;
+use crate::library::{launch, options};
 
 const COUNT: Table<(), u64> = Table::new("count");
 const ELECTION_TIMEOUT_MS: u64 = 400;
@@ -72,7 +72,7 @@ async fn cluster(folder: &Path, size: usize, limit_ms: Option<u64>) -> Vec<Node<
         let mut options = options(folder, &number.to_string(), start);
         options.election_timeout = Duration::from_millis(ELECTION_TIMEOUT_MS);
         options.command_timeout = limit_ms.map(Duration::from_millis);
-        nodes.push(Node::start(options).await.unwrap());
+        nodes.push(launch(options).await.unwrap());
     }
     while nodes[0].members().await.unwrap().iter().any(|member| !member.voter) {}
     nodes
@@ -130,7 +130,8 @@ async fn a_shutdown_abandons_a_command_and_closes_the_file() {
     };
     let (reply, ()) = tokio::join!(node.write(Long::Wait { gate: 2 }), shutdown);
     assert!(matches!(reply, Err(Error::Unknown(_))), "{reply:?}");
-    assert_eq!(cluster(folder.path(), 1, None).await[0].write(Long::Return).await, Ok(1));
+    let node = launch(options(folder.path(), "0", Start::Existing)).await.unwrap();
+    assert_eq!(node.write(Long::Return).await, Ok(1));
 }
 
 #[tokio::test]

@@ -25,12 +25,19 @@ impl Server {
         Self::start_program(PROGRAM, setup, data, args)
     }
 
+    /// Creates a cluster with `args`, and runs the command that this prints.
+    pub(crate) fn create(setup: &str, data: &Path, args: &str) -> Self {
+        let created = shell(PROGRAM, setup, data, args).output().unwrap();
+        assert!(created.status.success(), "{created:?}");
+        let line = str::from_utf8(&created.stdout).unwrap().lines().last().unwrap();
+        Self::spawn(Command::new("sh").args(["-c", &format!("{setup}\nexec {line}")]))
+    }
+
     pub(crate) fn start_program(program: &str, setup: &str, data: &Path, args: &str) -> Self {
-        let script = format!(
-            "{setup}\nexec \"$0\" --data \"$1\" --listen 127.0.0.1:0 --http 127.0.0.1:0 {args}"
-        );
-        let mut command = Command::new("sh");
-        command.args(["-c", &script, program]).arg(data);
+        Self::spawn(&mut shell(program, setup, data, args))
+    }
+
+    fn spawn(command: &mut Command) -> Self {
         let mut child = command.stderr(Stdio::piped()).spawn().unwrap();
         let (lines, (sender, log)) =
             (BufReader::new(child.stderr.take().unwrap()).lines(), channel());
@@ -55,6 +62,15 @@ impl Server {
     ) -> (u16, String) {
         Client::connect(self.http, HANG).unwrap().call(request, headers, body.as_ref()).unwrap()
     }
+}
+
+pub(crate) fn shell(program: &str, setup: &str, data: &Path, args: &str) -> Command {
+    let script = format!(
+        "{setup}\nexec \"$0\" --data \"$1\" --listen 127.0.0.1:0 --http 127.0.0.1:0 {args}"
+    );
+    let mut command = Command::new("sh");
+    command.args(["-c", &script, program]).arg(data);
+    command
 }
 
 impl Drop for Server {

@@ -1,4 +1,5 @@
-//! A retry gets the first reply, although its command is serialised in another way.
+//! A retry gets the first reply, although its command is serialised in another way. A command
+//! runs as it was sent or not at all, although its leader runs another version.
 
 use std::collections::HashSet;
 use std::path::Path;
@@ -8,7 +9,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tempfile::tempdir;
 
-use crate::library::options;
+use crate::library::{launch, options};
 use crate::process::{Client, HANG};
 
 /// Each run has another reply.
@@ -40,10 +41,10 @@ struct New {
     clerk: u32,
 }
 
-async fn start<C: Command>(folder: &Path) -> Node<C> {
-    let mut options = options(folder, "1", Start::New);
+async fn start<C: Command>(folder: &Path, start: Start) -> Node<C> {
+    let mut options = options(folder, "1", start);
     options.http = options.listen.clone();
-    Node::start(options).await.unwrap()
+    launch(options).await.unwrap()
 }
 
 fn post(node: &Node<impl Command>, body: &str) -> (u16, String) {
@@ -55,15 +56,38 @@ fn post(node: &Node<impl Command>, body: &str) -> (u16, String) {
 async fn a_command_with_a_set_is_the_same_after_an_upgrade_that_adds_fields() {
     let (folder, items) = (tempdir().unwrap(), || HashSet::from_iter(0..20));
     let body = r#"{"items":[1,2,3,4,5,6,7,8,9]}"#;
-    let node = start(folder.path()).await;
+    let node = start(folder.path(), Start::New).await;
     let first =
         (node.write_with_key("call", Order(Old { items: items() })).await, post(&node, body));
     assert!(first.0.is_ok() && first.1.0 == 200, "{first:?}");
     node.shutdown().await.unwrap();
 
-    let node = start(folder.path()).await;
+    let node = start(folder.path(), Start::Existing).await;
     let write = |note| node.write_with_key("call", Order(New { items: items(), note, clerk: 0 }));
     assert_eq!((write(None).await, post(&node, body)), first);
     assert!(matches!(write(Some(String::new())).await, Err(Error::Refused(_))));
     assert_eq!(post(&node, r#"{"items":[1]}"#).0, 422);
+}
+
+#[derive(Serialize, Deserialize)]
+struct Notifying {
+    items: HashSet<u32>,
+    #[serde(default = "yes")]
+    notifies: bool,
+}
+
+fn yes() -> bool {
+    true
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_old_member_runs_a_command_only_if_the_field_that_it_lacks_has_its_default() {
+    let folders = [(); 2].map(|()| tempdir().unwrap());
+    let old = start::<Order<Old>>(folders[0].path(), Start::New).await;
+    assert_eq!(post(&old, r#"{"items":[],"notifies":false}"#).0, 400);
+    let new = start(folders[1].path(), Start::Join(old.address().to_string())).await;
+    let write =
+        |notifies| new.write_with_key("k", Order(Notifying { items: (0..20).collect(), notifies }));
+    assert!(matches!(write(false).await, Err(Error::Unavailable(_))));
+    write(true).await.unwrap();
 }

@@ -6,12 +6,12 @@ use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::sync::mpsc::channel;
 
-use crate::process::{Client, HANG, PROGRAM, Server, find};
+use crate::process::{Client, HANG, PROGRAM, Server, find, shell};
 
 #[test]
 fn each_route_replies_as_the_manual_says() {
     let folder = tempfile::tempdir().unwrap();
-    let mut server = Server::start("", folder.path(), "--new");
+    let mut server = Server::create("", folder.path(), "--new");
     let (once, create) = ("idempotency-key: 1\r\n", r#"{"expected":null,"new":"2"}"#);
     for (request, headers, body, status, reply) in [
         ("GET /kv/a", "", "", 404, "no such key"),
@@ -20,6 +20,9 @@ fn each_route_replies_as_the_manual_says() {
         ("POST /kv/b", once, create, 200, "true"),
         ("POST /kv/b", "", create, 200, "false"),
         ("PUT /kv/b", once, "3", 422, "another command"),
+        // These two have the same CRC-32.
+        ("PUT /kv/c", "idempotency-key: 2\r\n", "plumless", 200, "{}"),
+        ("PUT /kv/c", "idempotency-key: 2\r\n", "buckeroo", 422, "another command"),
         ("POST /kv/b", "", r#"{"expected":"2"}"#, 400, "missing field `new`"),
         ("POST /command", "", r#"{"put":["c",""]}"#, 200, "{}"),
         ("GET /kv?limit=1", "", "", 200, r#"{"next":"b","pairs":[["a ä","1"]]}"#),
@@ -34,6 +37,12 @@ fn each_route_replies_as_the_manual_says() {
         ("PUT /kv/b", "", &"x".repeat((1 << 20) + 1), 413, "limit"),
         ("PUT /kv/b", "origin: null\r\n", "", 403, "web pages"),
         ("GET /kv/b", "host: page.invalid\r\n", "", 403, "other hosts"),
+        ("GET /kv/b", "sec-fetch-site: same-site\r\n", "", 403, "web pages"),
+        ("GET /kv/b", "sec-fetch-site: none\r\nif-none-match: *\r\n", "", 200, "2"),
+        ("PUT /kv/b", "if-none-match: *\r\n", "3", 400, "if-none-match"),
+        ("PUT /kv/b", "content-range: bytes 0-0/2\r\n", "3", 400, "content-range"),
+        ("DELETE /kv/b", "if-match: \"1\"\r\n", "", 400, "if-match"),
+        ("GET /kv?end=b%FF", "", "", 400, "UTF-8"),
         ("GET /status", "", "", 200, r#""leader":1"#),
         ("GET /health", "", "", 200, "true"),
         ("GET /metrics", "", "", 200, "\nraft_is_leader 1\n"),
@@ -54,7 +63,7 @@ fn each_route_replies_as_the_manual_says() {
 #[cfg_attr(not(target_os = "linux"), ignore = "needs more open files than others allow")]
 fn a_connection_beyond_the_limit_is_closed_and_the_others_go_on() {
     let folder = tempfile::tempdir().unwrap();
-    let server = Server::start("", folder.path(), "--new");
+    let server = Server::create("", folder.path(), "--new");
     let connect = || {
         let mut client = Client::connect(server.http, HANG).ok()?;
         client.call("GET /status", "", b"").ok().map(|_| client)
@@ -83,11 +92,13 @@ fn send(address: SocketAddr, request: &str) -> TcpStream {
 #[test]
 fn headers_follow_the_standard_and_the_port_for_probes_gives_no_data() {
     let folder = tempfile::tempdir().unwrap();
-    let server = Server::start("", folder.path(), "--new --monitor 127.0.0.1:0");
+    let server = Server::create("", folder.path(), "--new --monitor 127.0.0.1:0");
     let monitor = find(&server.log, "for probes on ").parse().unwrap();
     server.call("PUT /kv/a", "", "1");
     for (address, request, status, part) in [
         (server.http, "HEAD /kv/a", "200", "content-length: 1\r\n"),
+        (server.http, "GET /kv/a", "200", "x-content-type-options: nosniff"),
+        (server.http, "GET /kv/b", "404", "cross-origin-resource-policy: same-origin"),
         (server.http, "PATCH /kv/a", "405", "allow: GET, HEAD,"),
         (server.http, "GET /backup?stale=true", "200", "raft-stale: true"),
         (monitor, "HEAD /health", "200", ""),
@@ -107,7 +118,7 @@ fn headers_follow_the_standard_and_the_port_for_probes_gives_no_data() {
 #[ignore = "slow: cargo xtask test slow"]
 fn clients_that_do_not_read_hold_only_a_few_large_responses() {
     let folder = tempfile::tempdir().unwrap();
-    let server = Server::start("", folder.path(), "--new");
+    let server = Server::create("", folder.path(), "--new");
     // As JSON it has six times this size, so a response is larger than a socket's buffers.
     let value = "\u{1}".repeat(1 << 20);
     (0..3).for_each(|key| assert_eq!(server.call(&format!("PUT /kv/{key}"), "", &value).0, 200));
@@ -129,7 +140,7 @@ fn clients_that_do_not_read_hold_only_a_few_large_responses() {
 #[test]
 fn a_full_disk_is_named_and_loses_no_acknowledged_write() {
     let folder = tempfile::tempdir().unwrap();
-    let mut server = Server::start("trap '' XFSZ; ulimit -f 12000", folder.path(), "--new");
+    let mut server = Server::create("trap '' XFSZ; ulimit -f 12000", folder.path(), "--new");
     let value = "x".repeat(100_000);
     let put = |key| (key, server.call(&format!("PUT /kv/{key}"), "", &value));
     let (written, (_, error)) = (0..1000).map(put).find(|(_, reply)| reply.0 != 200).unwrap();
@@ -157,11 +168,22 @@ fn the_data_and_the_backup_of_each_format_open() {
     for (name, bytes, args) in samples {
         let folder = tempfile::tempdir().unwrap();
         std::fs::write(folder.path().join(name), bytes).unwrap();
-        let server = Server::start("", folder.path(), args);
+        let start = if args.is_empty() { Server::start } else { Server::create };
+        let server = start("", folder.path(), args);
         assert_eq!(server.call("GET /kv/colour", "", "").1, "blue");
         let swap = r#"{"expected":"red","new":"blue"}"#;
         assert!(server.call("POST /kv/colour", "idempotency-key: 1\r\n", swap).1.contains("true"));
     }
+}
+
+#[test]
+fn a_left_over_new_serves_nothing_and_gives_the_command_that_does() {
+    let folder = tempfile::tempdir().unwrap();
+    let [first, again] =
+        [(); 2].map(|()| shell(PROGRAM, "", folder.path(), "--new").output().unwrap());
+    assert_eq!((first.status.code(), again.status.code()), (Some(0), Some(1)));
+    let line = str::from_utf8(&first.stdout).unwrap().lines().last().unwrap();
+    assert!(!line.contains("--new") && str::from_utf8(&again.stderr).unwrap().contains(line));
 }
 
 #[test]
@@ -172,11 +194,12 @@ fn the_version_needs_no_other_option() {
 }
 
 #[test]
-fn a_signal_ends_a_single_member_whose_log_nobody_reads() {
+fn a_member_whose_log_nobody_reads_serves_and_ends_on_a_signal() {
     let folder = tempfile::tempdir().unwrap();
+    shell(PROGRAM, "", folder.path(), "--new").output().unwrap();
     let [(log, mut stderr), (mut output, stdout)] = [(); 2].map(|()| UnixStream::pair().unwrap());
     let child = std::process::Command::new(PROGRAM)
-        .args(["--new", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0", "--data"])
+        .args(["--listen", "127.0.0.1:0", "--http", "127.0.0.1:0", "--data"])
         .arg(folder.path())
         .stdout(OwnedFd::from(stdout))
         .stderr(OwnedFd::from(stderr.try_clone().unwrap()))
@@ -191,6 +214,9 @@ fn a_signal_ends_a_single_member_whose_log_nobody_reads() {
     stderr.set_nonblocking(true).unwrap();
     while stderr.write(b".").is_ok() {}
     stderr.set_nonblocking(false).unwrap();
+    // This logs a warning.
+    assert_eq!(server.call("PUT /kv/a", "", "x".repeat((1 << 20) + 1)).0, 413);
+    assert_eq!(server.call("PUT /kv/a", "", "2").0, 200);
     server.signal("TERM");
     output.read_to_end(&mut Vec::new()).expect("the server exits");
     assert!(server.child.wait().unwrap().success());

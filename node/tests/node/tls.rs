@@ -5,15 +5,15 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 
-use raft_node::{Node, Start, Tls};
+use raft_node::{Start, Tls};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+use tokio_rustls::rustls::{ClientConfig, HandshakeKind, RootCertStore};
 
-use crate::library::{Push, options, push, through};
+use crate::library::{Push, launch, options, push, through};
 
 /// A new authority, and a certificate of it for loopback.
 fn issue(folder: &Path, name: &str) -> Tls {
@@ -32,12 +32,7 @@ fn issue(folder: &Path, name: &str) -> Tls {
     Tls::new(file("crt", certificate.pem()), file("key", key.serialize_pem()), file("ca", ca.pem()))
 }
 
-async fn gets_a_reply(
-    address: SocketAddr,
-    request: &str,
-    server: &Tls,
-    client: Option<&Tls>,
-) -> bool {
+fn connector(server: &Tls, client: Option<&Tls>) -> TlsConnector {
     let mut roots = RootCertStore::empty();
     roots.add(PemObject::from_pem_file(&server.ca).unwrap()).unwrap();
     #[allow(deprecated, reason = "it takes the only provider that is built in")]
@@ -51,14 +46,29 @@ async fn gets_a_reply(
                 .unwrap()
         }
     };
+    Arc::new(config).into()
+}
+
+/// The kind of the handshake, if `request` gets a reply.
+async fn ask(
+    address: SocketAddr,
+    request: &str,
+    connector: &TlsConnector,
+) -> Option<HandshakeKind> {
     let socket = TcpStream::connect(address).await.unwrap();
-    let exchange = async {
-        let mut stream =
-            TlsConnector::from(Arc::new(config)).connect(address.ip().into(), socket).await?;
-        stream.write_all(request.as_bytes()).await?;
-        stream.read_u8().await
-    };
-    exchange.await.is_ok()
+    let mut stream = connector.connect(address.ip().into(), socket).await.ok()?;
+    stream.write_all(request.as_bytes()).await.ok()?;
+    stream.read_u8().await.ok()?;
+    stream.get_ref().1.handshake_kind()
+}
+
+async fn gets_a_reply(
+    address: SocketAddr,
+    request: &str,
+    server: &Tls,
+    client: Option<&Tls>,
+) -> bool {
+    ask(address, request, &connector(server, client)).await.is_some()
 }
 
 #[tokio::test]
@@ -69,7 +79,7 @@ async fn each_listener_takes_only_certificates_of_its_authority() {
     let start = |name, start| {
         let mut options = options(folder.path(), name, start);
         (options.tls, options.http) = (Some(peer.clone()), options.listen.clone());
-        Node::<Push>::start(options)
+        launch::<Push>(options)
     };
     let first = start("1", Start::New).await.unwrap();
     let second = start("2", through(&first)).await.unwrap();
@@ -78,7 +88,11 @@ async fn each_listener_takes_only_certificates_of_its_authority() {
         (first.address(), "RAFTNOD1", &peer, &client),
         (first.http_address().unwrap(), "GET /status HTTP/1.1\r\n\r\n", &client, &peer),
     ] {
-        assert!(gets_a_reply(address, request, &peer, Some(right)).await);
+        // A resumed session would not show whether its certificate has expired.
+        let returning = connector(&peer, Some(right));
+        for _ in 0..2 {
+            assert_eq!(ask(address, request, &returning).await, Some(HandshakeKind::Full));
+        }
         assert!(!gets_a_reply(address, request, &peer, Some(wrong)).await);
         assert!(!gets_a_reply(address, request, &peer, None).await);
     }
@@ -96,7 +110,7 @@ async fn renewed_files_serve_new_connections_and_unusable_ones_change_nothing() 
     let start = |name, start| {
         let mut options = options(folder.path(), name, start);
         (options.tls, options.http) = (Some(live.clone()), options.listen.clone());
-        Node::<Push>::start(options)
+        launch::<Push>(options)
     };
     install(&old);
     let first = start("1", Start::New).await.unwrap();

@@ -143,11 +143,12 @@ pub(super) fn nodes(project: &Project) -> Result<Outcome> {
     if let Some(reason) = releases::why_missing(project) {
         return Ok(Outcome::passed_but(&reason));
     }
-    for server in releases::servers(project)? {
-        let variables = [requests, ("RELEASED_SERVER", &server.to_string_lossy())];
-        real_nodes_with(project, "long-node", &variables)?;
-    }
-    Ok(Outcome::Passed)
+    let server = releases::server(project)?;
+    real_nodes_with(
+        project,
+        "long-node",
+        &[requests, ("RELEASED_SERVER", &server.to_string_lossy())],
+    )
 }
 
 pub(super) fn slow_variants(project: &Project) -> Result<Outcome> {

@@ -1,5 +1,6 @@
-//! The whole life of a cluster whose founders keep their command lines. Members are replaced, the
-//! cluster is restored and moves, and then a second cluster gets the old addresses.
+//! The whole life of a cluster whose machines keep their command lines. Members are replaced, swap
+//! their addresses and lose their majority, the cluster is restored and moves away, and then a second
+//! cluster gets the old addresses.
 
 use std::mem::{swap, take};
 use std::panic::catch_unwind;
@@ -11,17 +12,11 @@ use crate::simulation::plan::MACHINES;
 const NEW: [usize; 2] = [3, 4];
 const SPARE: usize = 5;
 
-fn usual_line(machine: usize) -> Start {
-    Start::Fixed(machine as u64 + 1, THREE.map(address).into())
-}
-
 struct Life {
     cluster: Cluster<'static>,
     rng: Rng,
     /// The machines of the current members.
     machines: Vec<usize>,
-    /// The machine that has joined a restored cluster last, after a spare one. Its id is no position.
-    late: Option<usize>,
     writes: u64,
 }
 
@@ -61,51 +56,56 @@ impl Life {
 
     fn replace(&mut self, machine: usize) {
         self.retire(machine);
-        if self.late == Some(machine) {
-            self.join(machine);
-            return self.restart_with_usual_lines();
-        }
-        self.add(machine, usual_line(machine));
+        self.add(machine, listed(machine, &THREE));
     }
 
-    /// Restores or recovers on any machine, and lets the others join in any order.
+    /// Two members lose their disks while the third is down. Its backup or its folder remains.
+    fn lose_majority(&mut self) {
+        let order = self.shuffled(&THREE);
+        self.cluster.back_up(order[0]);
+        self.cluster.crash(order[0]);
+        let survivor = self.cluster.machines[order[0]].disk.clone();
+        self.cluster.archive.folders.insert("old".into(), survivor);
+        order[1..].iter().for_each(|&it| self.cluster.start_wiped(it, &THREE));
+        let reads =
+            Vec::from_iter(order[1..].iter().map(|&it| self.cluster.request(it, Request::Read)));
+        self.cluster.pass(60).unwrap();
+        self.cluster.restart(order[0]);
+        self.cluster.pass(30).unwrap();
+        assert!(reads.iter().all(|it| !self.cluster.oracle.replies.contains_key(it)));
+        self.cluster.start_wiped(order[0], &THREE);
+        self.rebuild();
+    }
+
+    /// Restores or recovers on any machine, while the empty others keep running.
     fn rebuild(&mut self) {
-        self.cluster.back_up(0);
-        self.cluster.archive.folders.insert("old".into(), self.cluster.machines[0].disk.clone());
         let (file, state) = self.cluster.archive.last_backup.clone().unwrap();
-        take(&mut self.machines).into_iter().for_each(|it| self.cluster.wipe(it));
-        self.cluster.network.drop_all_packets();
         self.cluster.oracle.replace_cluster(state, true).unwrap();
-        let (recovers, has_spare) = (self.rng.below(2) == 0, self.rng.below(3) == 0);
-        let order = self.shuffled(if has_spare { &[0, 1, 2, SPARE] } else { &THREE });
-        self.add(
-            order[0],
-            if recovers { Start::Recover(vec!["old".into()]) } else { Start::Restore(file) },
-        );
-        order[1..].iter().for_each(|&it| self.join(it));
-        self.late = order.get(THREE.len()).copied();
-        if has_spare {
+        let (first, recovers) = (self.rng.below(3), self.rng.below(2) == 0);
+        let source =
+            if recovers { Start::Recover(vec!["old".into()]) } else { Start::Restore(file) };
+        self.cluster.wipe(first);
+        self.cluster.write_cluster(first, source);
+        self.cluster.restart(first);
+        if self.rng.below(3) == 0 {
+            self.cluster.start(SPARE, Start::Join(address(first)));
+            self.machines.push(SPARE);
+        }
+        self.cluster.pass(60).unwrap();
+        self.write_at(first);
+        if self.machines.contains(&SPARE) {
             self.retire(SPARE);
         }
-        self.restart_with_usual_lines();
     }
 
-    fn restart_with_usual_lines(&mut self) {
-        self.cluster.pass(10).unwrap();
-        let ids = THREE.map(|it| self.cluster.status(it).id);
+    /// All stop, and start with the usual command line of any of the machines.
+    fn swap_machines(&mut self) {
         THREE.into_iter().for_each(|it| self.cluster.crash(it));
-        for machine in THREE {
-            self.cluster.machines[machine].start = usual_line(machine);
+        let mut disks = THREE.map(|it| take(&mut self.cluster.machines[it].disk));
+        for (machine, from) in self.shuffled(&THREE).into_iter().enumerate() {
+            self.cluster.machines[machine].disk = take(&mut disks[from]);
+            self.cluster.machines[machine].start = listed(machine, &THREE);
             self.cluster.restart(machine);
-            let it = &self.cluster.machines[machine];
-            assert!(it.member.is_some(), "the usual line fails: {:?}", it.error);
-            for member in self.cluster.status(machine).members {
-                let place = ids.iter().position(|&id| id == member.id);
-                assert!(
-                    place.is_none_or(|it| address(it) == member.address),
-                    "{member:?} in {ids:?}"
-                );
-            }
         }
         self.write_at(0);
     }
@@ -115,13 +115,7 @@ impl Life {
         let order = self.shuffled(&THREE);
         self.retire(order[0]);
         // One listed peer is left.
-        if self.cluster.identity(order[2]).founders.is_empty() {
-            // A restored cluster has no list, so a greeting from a new machine may stop the node.
-            self.retire(order[1]);
-            self.join(order[1]);
-        } else {
-            self.replace(order[1]);
-        }
+        self.replace(order[1]);
         order[1..].iter().for_each(|&it| self.retire(it));
     }
 
@@ -144,23 +138,12 @@ impl Life {
             let other = if NEW.contains(&machine) { &mut second } else { &mut self.cluster };
             other.machines[machine].paused_until_ms = u64::MAX;
         }
-        let joins = self.rng.below(2) == 0;
-        if joins {
-            second.start(SPARE, Start::New);
-            self.pass_beside(&mut second, 40);
-            self.abandon_if_stopped(&mut second, SPARE);
-        }
+        second.write_cluster(self.rng.below(3), Start::New);
         for machine in self.shuffled(&THREE) {
-            second.start(
-                machine,
-                if joins { Start::Join(address(SPARE)) } else { usual_line(machine) },
-            );
+            second.machines[machine].start = listed(machine, &THREE);
+            second.start(machine, listed(machine, &THREE));
             let ticks = self.rng.below(15);
             self.pass_beside(&mut second, ticks);
-        }
-        self.pass_beside(&mut second, 30);
-        if !joins {
-            THREE.into_iter().for_each(|it| self.abandon_if_stopped(&mut second, it));
         }
         for (count, machine) in (1..).zip(THREE) {
             let request = second.request(machine, write(0));
@@ -172,28 +155,16 @@ impl Life {
         }
         self.write_at(NEW[0]);
     }
-
-    fn abandon_if_stopped(&self, second: &mut Cluster<'static>, founder: usize) {
-        if second.machines[founder].member.is_none() {
-            assert!(
-                ["--join", "--abandon-cluster"]
-                    .iter()
-                    .all(|it| second.has_stopped_with(founder, it))
-            );
-            second.machines[founder].abandon_cluster = self.cluster.oracle.cluster();
-            second.restart(founder);
-        }
-    }
 }
 
 fn live(seed: u64) {
     let (cluster, rng) = (Cluster::of_three(seed), Rng::new(seed));
-    let mut life = Life { cluster, rng, machines: THREE.into(), late: None, writes: 1 };
+    let mut life = Life { cluster, rng, machines: THREE.into(), writes: 1 };
     for _ in 0..life.rng.below(5) {
         match life.rng.below(6) {
             machine @ 0..3 => life.replace(machine),
-            3 => life.restart_with_usual_lines(),
-            _ => life.rebuild(),
+            3 => life.swap_machines(),
+            _ => life.lose_majority(),
         }
     }
     life.move_away();

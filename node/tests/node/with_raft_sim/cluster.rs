@@ -8,7 +8,7 @@ use raft_node::Rng;
 use serde_json::Value;
 use tempfile::{TempDir, tempdir};
 
-use crate::process::{HANG, PROGRAM, Server};
+use crate::process::{HANG, PROGRAM, Server, shell};
 use crate::proxy::Proxy;
 
 /// Where clients connect. A server leaves the list before it ends, because its port may be reused.
@@ -52,6 +52,10 @@ impl Cluster {
         });
         let peers = machines.each_ref().map(|it| it.proxy.address.to_string()).join(",");
         let mut cluster = Self { machines, addresses: Arc::default() };
+        if program == PROGRAM {
+            let data = cluster.machines[0].data.path();
+            assert!(shell(PROGRAM, "", data, "--new").output().unwrap().status.success());
+        }
         (0..3).for_each(|it| cluster.run(it, &format!("--id {} --peers {peers}", it + 1)));
         cluster
     }
@@ -109,10 +113,6 @@ impl Cluster {
                 self.machines[victim].proxy.route(None);
                 drop(server);
                 meanwhile();
-                // Without their last old member, the others switch the format and refuse 0.4.0.
-                if (0..3).all(|it| it == victim || self.machines[it].program == PROGRAM) {
-                    self.machines[victim].program = PROGRAM.into();
-                }
                 self.machines[victim].data = tempdir().unwrap();
                 self.run(victim, &format!("--join {}", self.machines[other].proxy.address));
             }

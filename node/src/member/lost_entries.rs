@@ -1,0 +1,42 @@
+//! Notices a leader that lacks a committed entry.
+//!
+//! Raft rules that out, so the core does not check it. But a member that starts from an old copy of
+//! its disk forgets entries, and may elect a leader without them. A member that still has them
+//! would serve other values than the rest. It stops instead, and never starts again, because a
+//! later snapshot would overwrite the only copy of those writes.
+
+use raft_core::eraftpb::{Message, MessageType};
+
+use super::Member;
+use crate::error::Error;
+
+impl Member {
+    /// The index at which `message` contradicts a committed entry, if a current leader has sent it.
+    pub(super) fn lost_by_sender(&self, message: &Message) -> Option<u64> {
+        let snapshot = message.snapshot.as_ref().and_then(|it| it.metadata.as_ref());
+        let first = match message.msg_type() {
+            _ if message.term < self.term() => return None,
+            MessageType::MsgAppend => (message.index, message.log_term),
+            MessageType::MsgSnapshot => snapshot.map(|it| (it.index, it.term))?,
+            _ => return None,
+        };
+        let peer = self.peer().filter(|_| self.applied() > 0)?;
+        let (log, compacted) = (peer.raft().log(), peer.storage().truncated());
+        // Terms never fall within a log, so the last compacted entry bounds those before it.
+        let contradicts = |&(index, term): &(u64, u64)| match log.term(index) {
+            Ok(own) => own != term,
+            Err(_) => index < compacted.index && term > compacted.term,
+        };
+        let ids = [first].into_iter().chain(message.entries.iter().map(|it| (it.index, it.term)));
+        ids.take_while(|&(index, _)| index <= log.committed()).find(contradicts).map(|it| it.0)
+    }
+}
+
+pub(super) fn error(index: u64) -> Error {
+    Error::Damaged(format!(
+        "the leader lacks committed entry {index}, so another member has started from an old copy of \
+         its data. This folder has acknowledged writes that the others have lost. To keep them, \
+         --recover from this folder alone. To go on without them, remove this member and rejoin \
+         with an empty folder"
+    ))
+}
