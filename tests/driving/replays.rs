@@ -206,20 +206,20 @@ fn broken_property(
     let (last, batch_size) = (history.last(), rng.below(2));
     let mut stored = if rng.coin() { last } else { rng.below(last + 1) };
     let mut applied = if rng.coin() { 0 } else { rng.below(stored + 1) };
-    let skipped = if driver.skips { stored } else { 0 };
+    let skipped = |stored| if driver.skips { stored } else { 0 };
     let mut disk = history.disk(driver, stored, last - rng.below(2));
     if rng.chance(300) {
         let (mut node, end) = (restart(disk, applied, batch_size)?, applied.max(rng.below(last)));
-        history.replay(&mut node, skipped, end)?;
+        history.replay(&mut node, skipped(stored), end)?;
         (disk, stored) = (node.store().clone(), stored.max(end));
         applied = if rng.coin() { end } else { applied };
     }
     let mut node = restart(disk, applied, batch_size)?;
-    let mut results = history.replay(&mut node, skipped, last)?;
+    let mut results = history.replay(&mut node, skipped(stored), last)?;
     // The peer may campaign now, before it knows whether the last change is committed.
     let early = node.raft().tracker().conf_state();
     node.step(Message { commit: last, ..from_peer_2(MessageType::MsgHeartbeat) })?;
-    results.extend(history.replay(&mut node, skipped, last)?);
+    results.extend(history.replay(&mut node, skipped(stored), last)?);
     let is_known = applied >= history.old_up_to.min(stored)
         || driver.has_snapshot && !driver.skips && history.refused.is_empty();
     let is_exact = results.iter().all(|(index, members)| members == history.at(*index));

@@ -20,7 +20,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Returns true if the log begins with changes that add the first members, as in etcd.
     #[cold]
-    fn log_begins_with_change(&self) -> bool {
+    pub(super) fn log_begins_with_change(&self) -> bool {
         self.first_entry().is_ok_and(|first| first.is_some_and(|it| it.entry_type != 0))
     }
 

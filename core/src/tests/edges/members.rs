@@ -115,3 +115,21 @@ fn other_stored_members_are_reported_unless_they_are_newer() {
         assert_eq!(node.tracer().iter().any(is_report), is_reported);
     }
 }
+
+#[test]
+fn stored_members_may_differ_while_a_committed_change_states_the_current_ones() {
+    let stated = stating(add(5).into(), &[1, 2, 3, 4]);
+    for (next, commit, is_reported) in
+        [(stated.clone(), 2, false), (stated, 1, true), (add(5).into(), 2, true)]
+    {
+        let config = Config { max_committed_size_per_ready: 1, ..config(1, &[1, 2, 3]) };
+        let mut node = RawNode::with_tracer(&config, MemStorage::new(), Vec::new()).unwrap();
+        node.step(append(0, &[add(4).into(), next], commit)).unwrap();
+        let ready = node.ready().unwrap();
+        persist(&mut node, &ready);
+        node.apply_conf_change(&add(4)).unwrap();
+        node.advance(ready).unwrap();
+        let is_report = |event: &Event| matches!(event, Event::MembersNotStored { .. });
+        assert_eq!(node.tracer().iter().any(is_report), is_reported);
+    }
+}

@@ -57,3 +57,47 @@ fn a_replay_ends_with_the_stored_members_although_two_refusals_cancel_out() {
     node.refuse_conf_change();
     assert_eq!(node.apply_conf_change(&add(5)), Ok(voters(&[1, 2, 4, 5])));
 }
+
+/// A peer that replays `changes`, with the members that it has stored after the last one.
+fn replaying(changes: &[ConfChangeV2], stored: &[u64], names_index: bool) -> TestNode {
+    let mut storage = with_log(MemStorage::with_voters([1, 2]), empty(), changes);
+    if names_index {
+        storage.set_members(1 + changes.len() as u64, voters(stored));
+    } else {
+        storage.set_conf_state(voters(stored));
+    }
+    restart(storage, 0, &[])
+}
+
+#[test]
+fn a_replay_returns_the_members_at_each_index_after_a_refusal() {
+    let mut node = replaying(&[add(3), add(4), add(5)], &[1, 2, 4, 5], true);
+    let passed_over =
+        |node: &TestNode| [1, 2, 4].map(|at| node.raft().has_passed_over_changes_after(at));
+    assert_eq!(node.ready().unwrap().committed_entries.len(), 4);
+    node.refuse_conf_change();
+    assert_eq!(passed_over(&node), [false, true, false]);
+    assert_eq!(node.apply_conf_change(&add(4)), Ok(voters(&[1, 2, 4])));
+    assert_eq!(passed_over(&node), [false; 3]);
+}
+
+#[test]
+fn a_new_change_is_applied_after_a_replay_that_has_skipped_the_old_ones() {
+    let mut node = replaying(&[add(3)], &[1, 2, 3], false);
+    let ready = node.ready().unwrap();
+    node.refuse_conf_change();
+    node.advance(ready).unwrap();
+    node.step(append(2, &[add(4).into()], 3)).unwrap();
+    work(&mut node);
+    assert_eq!(members(node.raft()), [1, 2, 3, 4]);
+}
+
+#[test]
+fn a_log_that_begins_with_changes_is_replayed_from_no_members() {
+    let mut storage = with_log(MemStorage::new(), add(1).into(), &[add(2)]);
+    storage.set_conf_state(voters(&[1, 2]));
+    let mut node = restart(storage, 0, &[]);
+    assert_eq!(members(node.raft()), []);
+    work(&mut node);
+    assert_eq!(members(node.raft()), [1, 2]);
+}
