@@ -62,8 +62,10 @@ impl Cluster {
             "hello" => return Ok(self.hello(question)),
             "start" => {
                 let disk = self.disks.remove(&peer).ok_or("the peer runs already")?;
+                let seed = self.seed ^ self.last_id << 8 ^ peer;
+                // As in the courses, a leader that is cut off does not step down.
                 let config =
-                    Config { seed: self.seed ^ self.last_id << 8 ^ peer, ..Config::new(peer) };
+                    Config { seed, pre_vote: false, check_quorum: false, ..Config::new(peer) };
                 self.servers.insert(peer, Server::start(config, disk, &mut self.out)?);
             }
             "crash" => {
