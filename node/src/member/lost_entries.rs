@@ -4,11 +4,16 @@
 //! its disk forgets entries, and may elect a leader without them. A member that still has them
 //! would serve other values than the rest. It stops instead, and never starts again, because a
 //! later snapshot would overwrite the only copy of those writes.
+//!
+//! The copy forgets its term too, so the leader may reuse the term of the lost entries. Then the
+//! member acknowledges its commit index. If that is beyond the leader's log, the leader tells it.
+//! If the leader's log is longer already, only the digests show the difference (`digests.rs`).
 
 use raft_core::eraftpb::{Message, MessageType};
 
 use super::Member;
 use crate::error::Error;
+use crate::wire::{Body, Control, Refusal};
 
 impl Member {
     /// The index at which `message` contradicts a committed entry, if a current leader has sent it.
@@ -29,6 +34,33 @@ impl Member {
         };
         let ids = [first].into_iter().chain(message.entries.iter().map(|it| (it.index, it.term)));
         ids.take_while(|&(index, _)| index <= log.committed()).find(contradicts).map(|it| it.0)
+    }
+
+    /// A leader's log only grows within its term, so no member can have acknowledged more.
+    pub(super) fn refuse_acknowledgement_beyond_log(&mut self, message: &Message) {
+        let is_beyond_log = message.msg_type() == MessageType::MsgAppendResponse
+            && !message.reject
+            && self.is_leader()
+            && message.term == self.term()
+            && self.peer().is_some_and(|it| message.index > it.raft().log().last_index());
+        if is_beyond_log {
+            let Message { from, index, .. } = *message;
+            let reason = format!("the leader lacks committed entry {index} of member {from}");
+            self.warn(reason.clone());
+            let refusal = Refusal { reason, lost_entry: Some(index), ..Refusal::default() };
+            self.send(from, Body::Control(Control::Refusal(refusal)));
+        }
+    }
+
+    pub(super) fn receive_lost_entry(&mut self, index: u64) {
+        if self.peer().is_some_and(|it| index <= it.raft().log().committed()) {
+            self.stop_for_lost_entry(index);
+        }
+    }
+
+    pub(super) fn stop_for_lost_entry(&mut self, index: u64) {
+        self.identity.lost_by_leader = Some(index);
+        self.failure = Some(error(index));
     }
 }
 

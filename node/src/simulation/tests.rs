@@ -394,6 +394,42 @@ fn a_member_stops_for_good_if_an_old_copy_has_elected_a_leader_without_its_write
 }
 
 #[test]
+fn a_member_stops_for_good_if_an_old_copy_has_elected_a_second_leader_in_its_term() {
+    let mut tested = BTreeSet::new();
+    for (seed, later_writes) in (0..12).zip([0, 4].into_iter().cycle()) {
+        let mut cluster = Cluster::of_three(seed);
+        let absent = cluster.leader();
+        let [copied, intact] = [1, 2].map(|it| (absent + it) % 3);
+        let copy = cluster.machines[copied].disk.clone();
+        cluster.crash(absent);
+        (0..3).for_each(|_| drop(cluster.ask(intact, write(0)).unwrap()));
+        let term = cluster.status(intact).term;
+        THREE.into_iter().for_each(|it| cluster.crash(it));
+        cluster.pass(1).unwrap();
+        cluster.machines[copied].disk = copy;
+        [copied, absent].into_iter().for_each(|it| cluster.restart(it));
+        cluster.pass_unjudged(60);
+        // A split vote leads to another term.
+        if cluster.status(copied).term != term {
+            continue;
+        }
+        tested.insert(later_writes);
+        for _ in 0..later_writes {
+            cluster.request(copied, Request::Write(Call { json: "2".into(), ..Call::default() }));
+            cluster.pass_unjudged(3);
+        }
+        cluster.restart(intact);
+        cluster.pass_unjudged(40);
+        let identity = cluster.identity(intact);
+        assert!(identity.lost_by_leader.or(identity.differs_at).is_some(), "seed {seed}");
+        assert!(identity.lost_by_leader.is_some() || later_writes > 0, "seed {seed}");
+        cluster.restart(intact);
+        assert_eq!(cluster.members().count(), 2);
+    }
+    assert_eq!(tested.len(), 2);
+}
+
+#[test]
 fn only_the_time_with_a_leader_counts_for_retries() {
     let mut cluster = Cluster::of_three(0);
     let served = |cluster: &mut Cluster<'static>| {

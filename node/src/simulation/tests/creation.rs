@@ -99,6 +99,32 @@ fn a_cluster_that_is_created_or_restored_beside_the_running_one_does_not_serve()
 }
 
 #[test]
+fn a_second_cluster_that_has_met_the_serving_one_admits_no_wiped_member() {
+    let mut cluster = Cluster::empty(0);
+    cluster.create_at(0, Start::New, &THREE);
+    cluster.start_wiped(2, &THREE);
+    cluster.ask(0, write(0)).unwrap();
+    cluster.create_at(1, Start::New, &THREE);
+    assert_eq!(cluster.serving(), [0, 2]);
+    THREE.into_iter().for_each(|it| cluster.crash(it));
+    cluster.restart(1);
+    cluster.start_wiped(2, &THREE);
+    assert!(cluster.serving().is_empty() && cluster.identity(2).is_blank());
+}
+
+#[test]
+fn a_survivor_without_a_leader_does_not_hinder_a_new_cluster() {
+    let mut cluster = Cluster::of_three(0);
+    (0..2).for_each(|machine| cluster.wipe(machine));
+    cluster.pass(60).unwrap();
+    cluster.create_at(0, Start::New, &THREE);
+    cluster.pass_unjudged(30);
+    cluster.crash(2);
+    cluster.start_wiped(1, &THREE);
+    assert_eq!(cluster.serving(), [0, 1]);
+}
+
+#[test]
 fn a_single_member_grows_with_a_list_and_waits_for_it() {
     let mut cluster = Cluster::running(&[Program::of::<Add>()], &[0]);
     cluster.crash(0);

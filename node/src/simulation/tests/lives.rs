@@ -98,12 +98,17 @@ impl Life {
         }
     }
 
-    /// All stop, and start with the usual command line of any of the machines.
+    /// All stop, and start on any of the machines: once with the list in another order, which tells
+    /// the move from a copied folder, and then with the usual command line.
     fn swap_machines(&mut self) {
         THREE.into_iter().for_each(|it| self.cluster.crash(it));
         let mut disks = THREE.map(|it| take(&mut self.cluster.machines[it].disk));
         for (machine, from) in self.shuffled(&THREE).into_iter().enumerate() {
             self.cluster.machines[machine].disk = take(&mut disks[from]);
+            self.cluster.machines[machine].start = listed(machine, &[2, 1, 0]);
+            self.cluster.restart(machine);
+            self.cluster.pass(1).unwrap();
+            self.cluster.crash(machine);
             self.cluster.machines[machine].start = listed(machine, &THREE);
             self.cluster.restart(machine);
         }

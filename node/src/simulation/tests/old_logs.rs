@@ -1,9 +1,12 @@
 //! Files of release 0.4.0, whose logs carry commands. `tests/samples/README.md` describes them.
 
+use prost::Message as _;
 use raft_kv_native::NativeStore;
 
 use super::*;
 use crate::identity::WRITES_FORMAT;
+use crate::machine;
+use crate::wire::Batch;
 
 macro_rules! disks {
     ($folder:literal: $($id:literal),+) => {
@@ -56,4 +59,28 @@ fn a_recovery_never_leaves_out_a_command_that_has_run() {
     let broken = Program { execute: |_, _| Err("a panic".into()), ..program };
     assert!(matches!(recovered(&disks, broken), Err(Error::Apply(_))));
     assert_eq!(count(&recovered(&disks, program).unwrap()), Some(6));
+}
+
+#[test]
+fn a_logged_command_keeps_its_effect_although_json_changes_its_row_and_reply() {
+    #[derive(Serialize, Deserialize)]
+    struct Mark;
+
+    impl Command for Mark {
+        type Reply = Option<()>;
+
+        fn apply(self, state: &mut State<'_>) -> Result<Option<()>, String> {
+            COUNT.put(state, &(), &1);
+            Table::new("marks").put(state, &(), &Some(None::<u64>));
+            Ok(Some(()))
+        }
+    }
+
+    let (program, mut stored) = (Program::of::<Mark>(), MemEngine::default());
+    assert!((program.execute)("null", &mut State::new(&stored, 0, 0)).unwrap().is_err());
+    let calls = vec![Call { json: "null".into(), ..Call::default() }];
+    let batch = Batch { member: 1, calls, ..Batch::default() };
+    stored.write_owned((program.procedure)(1, &batch.encode_to_vec().into(), &stored).unwrap());
+    assert_eq!(count(&stored), Some(1));
+    assert_eq!(machine::outcomes(&stored, &batch), Some(vec![Ok("null".into())]));
 }
