@@ -11,13 +11,13 @@ fn log(events: &str) -> String {
 }
 
 fn operations(text: &str) -> Vec<String> {
-    let history = load(&text).unwrap();
+    let history = load(text).unwrap();
     assert_eq!(history, read_history(text.lines()).unwrap());
     history.operations().iter().map(ToString::to_string).collect()
 }
 
 fn refused(text: &str) -> String {
-    load(&text).unwrap_err().to_string()
+    load(text).unwrap_err().to_string()
 }
 
 #[test]
@@ -132,7 +132,7 @@ const EVENTS: [&str; 4] = [
 fn assert_read_of_4_is_found(text: &str) {
     for (text, is_legal) in [(text, false), (&text.replace("[0 4]", "[0 3]"), true)] {
         assert_eq!(operations(text).len(), 2, "{text}");
-        let verdict = check(&load(&text).unwrap());
+        let verdict = check(&load(text).unwrap());
         assert_eq!(matches!(verdict, Verdict::Linearizable { .. }), is_legal, "{text}");
     }
 }

@@ -152,7 +152,7 @@ impl Run {
     /// `progress` gets the number of remaining commands. If the search is interrupted, it returns
     /// the best run so far.
     ///
-    /// The result never has more events than this run. Directed scenarios and [slow](Defect::is_slow) defects stay as they are.
+    /// The result never has more events than this run. Directed scenarios and slow defects stay as they are.
     pub fn shrink(self, program: &Program, tries: usize, progress: impl FnMut(usize)) -> Self {
         let keeps = self.same_defect();
         shrink_keeping(self, program, tries, keeps, progress)
