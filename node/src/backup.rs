@@ -7,11 +7,12 @@ use prost::Message;
 use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::{KeyValue, RaftSnapshotData};
 use raft_core::{EntryId, RaftLog};
-use raft_kv::{Engines, MemEngine, PeerStorage, Record, StoreRules, key_layout};
+use raft_kv::{Engines, MemEngine, PeerStorage, Record, StoreRules, WriteBatch, key_layout};
 
 use crate::bootstrap::REGION;
 use crate::error::{Error, Result};
 use crate::identity::Identity;
+use crate::lineage::LastRound;
 use crate::machine::{self, Program};
 use crate::state::{IDEMPOTENCY_FAMILY, State, USER_FAMILY};
 use crate::wire::Call;
@@ -80,6 +81,13 @@ pub(crate) fn recover(survivors: &[Engines], program: Program) -> Result<Vec<Rec
                 "the surviving members do not all belong to the same cluster".into(),
             ));
         }
+        if identity.lost_by_leader.is_some() && survivors.len() > 1 {
+            return Err(Error::Config(format!(
+                "member {} has acknowledged writes that later leaders have lacked: recover from \
+                 its folder alone to keep them, or leave it out to keep the later ones",
+                identity.id
+            )));
+        }
         let storage = PeerStorage::open(engines, REGION, StoreRules::default())?;
         let index = storage.hard_state().commit;
         let log = RaftLog::new(storage).map_err(|it| damaged(&it))?;
@@ -99,18 +107,33 @@ pub(crate) fn recover(survivors: &[Engines], program: Program) -> Result<Vec<Rec
     if !is_intact {
         tracing::warn!("the only usable state had diverged from the majority");
     }
-    let mut state = base.kv().clone();
+    let (mut state, mut last) = (base.kv().clone(), base.applied_index());
     for entry in log.all_entries().map_err(|it| damaged(&it))? {
-        if entry.index > base.applied_index() {
-            replay(&entry, entry.index <= committed.index, program, &mut state)?;
+        if entry.index <= last {
+            continue;
         }
+        let writes = replay(&entry, entry.index <= committed.index, program, &state)?;
+        if !follows(&state, &writes) {
+            tracing::warn!("entry {} is of a leader that has lacked earlier writes", entry.index);
+            break;
+        }
+        state.write_owned(writes);
+        last = entry.index;
     }
     tracing::info!(
-        "recovered the log up to entry {}; the survivors' highest known commit index was {}",
-        log.last_index(),
+        "recovered the log up to entry {last}; the survivors' highest known commit index was {}",
         committed.index
     );
     Ok(records(&state))
+}
+
+/// Returns false for the writes of a leader that has lacked some of `stored`. A member logs them
+/// before it notices that.
+fn follows(stored: &MemEngine, writes: &WriteBatch) -> bool {
+    let mut state = State::new(stored, 0, 0);
+    let last = LastRound::of(&state);
+    writes.iter().for_each(|(key, value)| state.write(key.to_vec(), value.cloned()));
+    last.is_none_or(|it| it.leads_to(&state))
 }
 
 /// Release 0.4.0 has logged commands before they ran, so a panic may be what ended the cluster.
@@ -120,9 +143,9 @@ fn replay(
     entry: &Entry,
     is_committed: bool,
     program: Program,
-    state: &mut MemEngine,
-) -> Result<()> {
-    let Some(payload) = machine::payload(entry) else { return Ok(()) };
+    state: &MemEngine,
+) -> Result<WriteBatch> {
+    let Some(payload) = machine::payload(entry) else { return Ok(WriteBatch::default()) };
     let run = |call: &Call, state: &mut State<'_>| match (program.execute)(&call.json, state) {
         Err(reason) if is_committed => Err(format!(
             "{reason}. It may have been acknowledged: recover with a version that can run it"
@@ -133,6 +156,5 @@ fn replay(
         }
         result => result,
     };
-    state.write_owned(machine::apply(entry.index, &payload, state, &run).map_err(Error::Apply)?);
-    Ok(())
+    machine::apply(entry.index, &payload, state, &run).map_err(Error::Apply)
 }

@@ -29,6 +29,7 @@ mod json;
 mod key;
 mod kv;
 mod limits;
+mod lineage;
 mod log_queue;
 mod machine;
 mod member;

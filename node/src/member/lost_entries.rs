@@ -7,12 +7,15 @@
 //!
 //! The copy forgets its term too, so the leader may reuse the term of the lost entries. Then the
 //! member acknowledges its commit index. If that is beyond the leader's log, the leader tells it.
-//! If the leader's log is longer already, only the digests show the difference (`digests.rs`).
+//! Otherwise, and with a snapshot, the next state shows the loss before it reaches the disk.
 
 use raft_core::eraftpb::{Message, MessageType};
+use raft_kv::DriverWork;
 
 use super::Member;
 use crate::error::Error;
+use crate::lineage::LastRound;
+use crate::state::State;
 use crate::wire::{Body, Control, Refusal};
 
 impl Member {
@@ -34,6 +37,25 @@ impl Member {
         };
         let ids = [first].into_iter().chain(message.entries.iter().map(|it| (it.index, it.term)));
         ids.take_while(|&(index, _)| index <= log.committed()).find(contradicts).map(|it| it.0)
+    }
+
+    /// The applied index before `work`, if the state after it has not grown from the one there.
+    pub(super) fn lost_by_work(&mut self, work: &DriverWork) -> Option<u64> {
+        if work.applied.is_empty() && work.installed.is_none() {
+            return None;
+        }
+        let (index, round) = self.last_round.unzip();
+        let state = State::new(self.state()?, 0, 0);
+        if round.is_some_and(|it| !it.leads_to(&state)) {
+            return index;
+        }
+        self.note_last_round();
+        None
+    }
+
+    pub(super) fn note_last_round(&mut self) {
+        let round = self.state().and_then(|it| LastRound::of(&State::new(it, 0, 0)));
+        self.last_round = round.map(|it| (self.applied(), it));
     }
 
     /// A leader's log only grows within its term, so no member can have acknowledged more.

@@ -2,6 +2,7 @@
 
 mod creation;
 mod lives;
+mod old_copies;
 mod old_logs;
 mod replacements;
 mod versions;
@@ -364,69 +365,6 @@ fn a_member_whose_state_differs_from_that_of_a_majority_stops_for_good() {
     assert_eq!(cluster.members().count(), 2);
     let state = recovered(&cluster.disks(&[cluster.leader(), odd]), cluster.program(0)).unwrap();
     assert_eq!((count(&state), state.get(b"default_x")), (Some(1), None));
-}
-
-#[test]
-fn a_member_stops_for_good_if_an_old_copy_has_elected_a_leader_without_its_writes() {
-    // A commit index reaches the disk with the next write. After many writes, the member has
-    // compacted the entries that the leader lacks.
-    for (seed, writes) in (0..4).zip([2, 3, 20, 20]) {
-        let mut cluster = Cluster::of_three(seed);
-        let intact = cluster.leader();
-        let [copied, absent] = [1, 2].map(|it| (intact + it) % 3);
-        let copy = cluster.machines[copied].disk.clone();
-        cluster.crash(absent);
-        (0..writes).for_each(|_| drop(cluster.ask(intact, write(0)).unwrap()));
-        cluster.pass(5).unwrap();
-        THREE.into_iter().for_each(|it| cluster.crash(it));
-        cluster.pass(1).unwrap();
-        cluster.machines[copied].disk = copy;
-        [copied, absent].into_iter().for_each(|it| cluster.restart(it));
-        cluster.pass_unjudged(60);
-        cluster.restart(intact);
-        cluster.pass_unjudged(30);
-        assert!(cluster.identity(intact).lost_by_leader.is_some(), "seed {seed}");
-        cluster.restart(intact);
-        assert_eq!(cluster.members().count(), 2);
-        let state = recovered(&cluster.disks(&[intact]), cluster.program(0)).unwrap();
-        assert_eq!(count(&state), Some(1 + writes));
-    }
-}
-
-#[test]
-fn a_member_stops_for_good_if_an_old_copy_has_elected_a_second_leader_in_its_term() {
-    let mut tested = BTreeSet::new();
-    for (seed, later_writes) in (0..12).zip([0, 4].into_iter().cycle()) {
-        let mut cluster = Cluster::of_three(seed);
-        let absent = cluster.leader();
-        let [copied, intact] = [1, 2].map(|it| (absent + it) % 3);
-        let copy = cluster.machines[copied].disk.clone();
-        cluster.crash(absent);
-        (0..3).for_each(|_| drop(cluster.ask(intact, write(0)).unwrap()));
-        let term = cluster.status(intact).term;
-        THREE.into_iter().for_each(|it| cluster.crash(it));
-        cluster.pass(1).unwrap();
-        cluster.machines[copied].disk = copy;
-        [copied, absent].into_iter().for_each(|it| cluster.restart(it));
-        cluster.pass_unjudged(60);
-        // A split vote leads to another term.
-        if cluster.status(copied).term != term {
-            continue;
-        }
-        tested.insert(later_writes);
-        for _ in 0..later_writes {
-            cluster.request(copied, Request::Write(Call { json: "2".into(), ..Call::default() }));
-            cluster.pass_unjudged(3);
-        }
-        cluster.restart(intact);
-        cluster.pass_unjudged(40);
-        let identity = cluster.identity(intact);
-        assert!(identity.lost_by_leader.or(identity.differs_at).is_some(), "seed {seed}");
-        assert!(identity.lost_by_leader.is_some() || later_writes > 0, "seed {seed}");
-        cluster.restart(intact);
-        assert_eq!(cluster.members().count(), 2);
-    }
-    assert_eq!(tested.len(), 2);
 }
 
 #[test]
