@@ -125,7 +125,7 @@ mod tests {
 
     fn call(command: &impl Serialize, body: Option<&str>) -> Call {
         let json = serde_json::to_value(command).unwrap().to_string();
-        let (fingerprint, checksums) = Fingerprint::of(command, &json, body.map(str::as_bytes));
+        let (fingerprint, checksums) = Fingerprint::of(command, &json, body.map(str::as_bytes), "");
         Call { json, idempotency_key: Some("k".into()), fingerprint, checksums, ..Call::default() }
     }
 

@@ -112,8 +112,7 @@ impl<C: Command> Import<C> {
 }
 
 fn encode_batch<C: Command>(commands: &[C]) -> Result<Vec<u8>> {
-    let calls =
-        commands.iter().map(|it| Ok(Call { json: json::encode_command(it)?, ..Call::default() }));
+    let calls = commands.iter().map(|it| Ok(Call { json: json::encode(it)?, ..Call::default() }));
     let calls = calls.collect::<Result<_, _>>().map_err(Error::Refused)?;
     Ok(Batch { calls, ..Batch::default() }.encode_to_vec())
 }

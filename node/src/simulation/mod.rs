@@ -187,8 +187,8 @@ impl<C: Command> Test<C> {
 fn generator<C: Command>(generate: impl Fn(&mut Rng) -> C + 'static) -> Generator {
     Box::new(move |rng| {
         let command = generate(rng);
-        let (json, since_version) = (json::encode_command(&command)?, command.since_version());
-        let (fingerprint, checksums) = Fingerprint::of(&command, &json, None);
+        let (json, since_version) = (json::encode(&command)?, command.since_version());
+        let (fingerprint, checksums) = Fingerprint::of(&command, &json, None, "");
         Ok(Call { json, since_version, fingerprint, checksums, ..Call::default() })
     })
 }

@@ -91,3 +91,23 @@ async fn an_old_member_runs_a_command_only_if_the_field_that_it_lacks_has_its_de
     assert!(matches!(write(false).await, Err(Error::Unavailable(_))));
     write(true).await.unwrap();
 }
+
+#[derive(Serialize, Deserialize)]
+#[serde(untagged)]
+enum Access {
+    Put { key: String, value: String },
+    Get { key: String },
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn variants_that_differ_only_in_an_empty_field_share_no_reply() {
+    let folder = tempdir().unwrap();
+    let node = start::<Order<Vec<Access>>>(folder.path(), Start::New).await;
+    assert_eq!(post(&node, r#"[{"key":"k"}]"#).0, 200);
+    assert_eq!(post(&node, r#"[{"key":"k","value":""}]"#).0, 422);
+    let put = || Order(vec![Access::Put { key: "k".into(), value: String::new() }]);
+    let first = node.write_with_key("call", put()).await.unwrap();
+    assert_eq!(node.write_with_key("call", put()).await, Ok(first));
+    let get = Order(vec![Access::Get { key: "k".into() }]);
+    assert!(matches!(node.write_with_key("call", get).await, Err(Error::Refused(_))));
+}
