@@ -36,6 +36,7 @@ mod member;
 mod node;
 mod options;
 mod overlay;
+mod recovery;
 mod retention;
 mod rng;
 mod simulation;

@@ -88,9 +88,9 @@ impl Member {
 
 pub(super) fn error(index: u64) -> Error {
     Error::Damaged(format!(
-        "the leader lacks committed entry {index}, so another member has started from an old copy of \
-         its data. This folder has acknowledged writes that the others have lost. To keep them, \
-         --recover from this folder alone. To go on without them, remove this member and rejoin \
-         with an empty folder"
+        "the leader lacks committed entry {index}, so a member has started from an old copy of its \
+         data. This folder may have acknowledged writes that the others have lost. To keep all \
+         writes, stop all members and --recover from all their folders. To go on with the \
+         leader's data, remove this member and rejoin with an empty folder"
     ))
 }

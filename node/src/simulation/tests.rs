@@ -20,12 +20,12 @@ use super::network::address;
 use super::plan::{Action, Plan, TICK_MS};
 use super::reference::Demands;
 use super::{FindingKind, Test, generator};
-use crate::backup;
 use crate::command::Command;
 use crate::error::{Error, Result};
 use crate::machine::Program;
 use crate::member::Request;
 use crate::options::Start;
+use crate::recovery;
 use crate::rng::Rng;
 use crate::state::{IDEMPOTENCY_FAMILY, State, Table};
 use crate::status::Status;
@@ -109,7 +109,7 @@ fn write(since_version: u32) -> Request {
 
 /// What `--recover` makes of these disks.
 fn recovered(disks: &[Engines], program: Program) -> Result<MemEngine> {
-    backup::recover(disks, program).map(MemEngine::from_iter)
+    recovery::recover(disks, program).map(MemEngine::from_iter)
 }
 
 fn count(stored: &MemEngine) -> Option<u64> {

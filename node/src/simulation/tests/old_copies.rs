@@ -19,7 +19,8 @@ fn lose_writes(seed: u64, begins_term: bool, lost: u64, later: u64, is_busy: boo
     (0..lost).for_each(|_| drop(cluster.ask(intact, write(0)).unwrap()));
     let term = cluster.status(intact).term;
     THREE.into_iter().for_each(|it| cluster.crash(it));
-    cluster.pass(1).unwrap();
+    // The packets that are still under way get lost.
+    cluster.pass(40).unwrap();
     cluster.machines[copied].disk = copy;
     [copied, absent].into_iter().for_each(|it| cluster.restart(it));
     cluster.pass_unjudged(60);
@@ -30,6 +31,18 @@ fn lose_writes(seed: u64, begins_term: bool, lost: u64, later: u64, is_busy: boo
     }
     let has_reused_term = cluster.status(copied).term == term;
 
+    // Whether or not the members have met again, a recovery from all has the lost writes, or fails.
+    let check_recovery = |cluster: &Cluster<'static>| {
+        let recover = |machines: &[usize]| recovered(&cluster.disks(machines), cluster.program(0));
+        let own = count(&recover(&[intact]).unwrap());
+        assert_eq!(own, Some(1 + lost), "{case}");
+        match recover(&THREE) {
+            // No file says that the last write was committed.
+            Ok(state) => assert!(count(&state) == own && later <= has_reused_term.into(), "{case}"),
+            Err(_) => assert!(count(&recover(&[copied, absent]).unwrap()) > Some(1), "{case}"),
+        }
+    };
+    check_recovery(&cluster);
     let leader = cluster.leader();
     let follower = copied + absent - leader;
     cluster.restart(intact);
@@ -46,9 +59,7 @@ fn lose_writes(seed: u64, begins_term: bool, lost: u64, later: u64, is_busy: boo
     assert!(lost_by_leader.or(differs_at).is_some(), "{case}");
     cluster.restart(intact);
     assert_eq!(cluster.members().count(), 2, "{case}");
-    let recover = |machines: &[usize]| recovered(&cluster.disks(machines), cluster.program(0));
-    assert_eq!(count(&recover(&[intact]).unwrap()), Some(1 + lost), "{case}");
-    assert_eq!(recover(&THREE).is_err(), lost_by_leader.is_some(), "{case}");
+    check_recovery(&cluster);
     has_reused_term
 }
 
@@ -63,4 +74,28 @@ fn the_member_that_has_the_writes_stops_for_good_and_keeps_them() {
             assert!((0..8).any(|seed| lose_writes(seed, true, lost, later, is_busy)));
         }
     }
+}
+
+#[test]
+fn a_recovery_keeps_the_writes_if_their_member_has_won_the_next_election() {
+    let mut cluster = Cluster::of_three(0);
+    let [intact, copied, absent] = [0, 1, 2].map(|it| (cluster.leader() + it) % 3);
+    let copy = cluster.machines[copied].disk.clone();
+    cluster.crash(absent);
+    for _ in 0..3 {
+        cluster.ask(intact, write(0)).unwrap();
+        [intact, copied].into_iter().for_each(|it| cluster.crash(it));
+        [intact, copied].into_iter().for_each(|it| cluster.restart(it));
+        cluster.pass(60).unwrap();
+    }
+    THREE.into_iter().for_each(|it| cluster.crash(it));
+    cluster.pass(40).unwrap();
+    cluster.machines[copied].disk = copy;
+    [copied, absent].into_iter().for_each(|it| cluster.restart(it));
+    cluster.pass_unjudged(60);
+    cluster.crash(cluster.leader());
+    cluster.restart(intact);
+    cluster.pass_unjudged(60);
+    assert!([copied, absent].iter().any(|&it| cluster.identity(it).lost_by_leader.is_some()));
+    assert_eq!(count(&recovered(&cluster.disks(&THREE), cluster.program(0)).unwrap()), Some(4));
 }

@@ -81,12 +81,21 @@ fn a_wiped_member_waits_for_a_leader_and_then_rejoins() {
 
 #[test]
 fn a_copy_of_another_members_folder_does_not_start_with_the_usual_command_line() {
-    let mut cluster = Cluster::of_three(0);
-    cluster.crash(1);
-    cluster.machines[1].disk = cluster.machines[0].disk.clone();
-    cluster.restart(1);
-    assert!(matches!(cluster.machines[1].error, Some(Error::Config(_))));
-    assert_eq!(cluster.members().count(), 2);
+    // If the second machine has created the cluster, its id is the first one's position.
+    for (original, copy) in [(0, 1), (1, 0)] {
+        let mut cluster = Cluster::empty(0);
+        cluster.write_cluster(original, Start::New);
+        for machine in THREE {
+            cluster.machines[machine].start = listed(machine, &THREE);
+            cluster.start(machine, listed(machine, &THREE));
+        }
+        cluster.ask(copy, write(0)).unwrap();
+        cluster.crash(copy);
+        cluster.machines[copy].disk = cluster.machines[original].disk.clone();
+        cluster.restart(copy);
+        assert!(matches!(cluster.machines[copy].error, Some(Error::Config(_))));
+        assert_eq!(cluster.members().count(), 2);
+    }
 }
 
 #[test]
