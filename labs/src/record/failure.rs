@@ -14,6 +14,7 @@ const REPORT_LINE_CHARS_MAX: usize = 10_000;
 /// Go begins a report with one of these. A stack follows.
 const CRASHES: [&str; 2] = ["panic: ", "fatal error: "];
 const RACE: &str = "WARNING: DATA RACE";
+const APPLY_ERROR: &str = "apply error:";
 /// TinyKV's logger begins the message of `log.Fatalf` with this.
 const FATAL: &str = "[fatal]";
 
@@ -62,7 +63,7 @@ pub(super) fn read(
 ) -> io::Result<Printed> {
     let (mut printed, mut reports, mut stack) = (Printed::default(), Vec::new(), Vec::new());
     let (mut in_report, mut in_stack, mut last) = (false, false, LastMessage::default());
-    let mut stack_max = LINES_MAX;
+    let (mut stack_max, mut has_testers_reason) = (LINES_MAX, false);
     for line in lines {
         let line = cut(&String::from_utf8_lossy(&line?), REPORT_LINE_CHARS_MAX);
         let line = match COLOUR.as_ref().filter(|_| line.contains('\x1b')) {
@@ -80,14 +81,18 @@ pub(super) fn read(
         }
         in_stack |= is_first_race || CRASHES.iter().any(|start| line.starts_with(start));
         let (is_indented, is_title) = (line.starts_with([' ', '\t']), line.starts_with("--- FAIL"));
-        let is_message =
-            is_indented && line.split_whitespace().next().is_some_and(|it| it.contains(".go:"));
+        // The place in a stack has no colon after its number.
+        let is_place = |word: &str| word.contains(".go:") && word.ends_with(':');
+        let is_message = is_indented && line.split_whitespace().next().is_some_and(is_place);
+        has_testers_reason |=
+            ["--- FAIL", "Fatal: ", APPLY_ERROR].iter().any(|it| line.contains(it));
         in_report =
             is_title || is_message || line.starts_with("Fatal: ") || in_report && is_indented;
         if is_title || line.starts_with("===") || ["", "FAIL", "PASS"].contains(&line.trim()) {
             continue;
         }
-        match line.find("apply error:") {
+        match line.find(APPLY_ERROR) {
+            _ if in_stack && !printed.has_race && repeats_frame(&stack, &line) => drop(stack.pop()),
             _ if in_stack && stack.len() < stack_max => {
                 stack.push(cut(line.trim(), LINE_CHARS_MAX));
             }
@@ -104,12 +109,20 @@ pub(super) fn read(
     if stack.first().is_some_and(|first| first.contains("test timed out")) {
         stack.truncate(1);
     }
-    if stack.is_empty() && (last.is_fatal || reports.is_empty()) {
+    // A test that exits has only logged its earlier messages.
+    if stack.is_empty() && (last.is_fatal || reports.is_empty() || !has_testers_reason) {
         reports.splice(..0, last.lines);
     }
     let lines = if printed.has_race { [stack, reports] } else { [reports, stack] }.concat();
     printed.excerpt = lines.join("\n");
     Ok(printed)
+}
+
+/// Returns true if `line` is the place of a frame that the stack has already, whose call is the
+/// stack's last line. A recursion would otherwise leave no room for the callers behind it.
+fn repeats_frame(stack: &[String], line: &str) -> bool {
+    let follows_call = stack.last().is_some_and(|call| call.ends_with(')'));
+    follows_call && line.starts_with('\t') && stack.iter().any(|place| place == line.trim())
 }
 
 fn cut(text: &str, chars: usize) -> String {
@@ -148,6 +161,18 @@ mod tests {
                 "panic: test timed out after 2s",
             ),
             ("snapshot decode error\n", "snapshot decode error"),
+            (
+                "2026/01/02 10:00:01 has empty hard state\ny.AssertTruef\n\t/y/error.go:62\n",
+                "2026/01/02 10:00:01 has empty hard state\ny.AssertTruef\n/y/error.go:62",
+            ),
+            (
+                "    a.go:1: hi\n2026/01/02 10:00:01 wrong\n",
+                "2026/01/02 10:00:01 wrong\na.go:1: hi",
+            ),
+            (
+                "panic: boom\nf(0x1)\n\ta.go:7\nf(0x2)\n\ta.go:7\ng()\n\ta.go:9\n",
+                "panic: boom\nf(0x1)\na.go:7\ng()\na.go:9",
+            ),
             (
                 "10:00:00 S1 ticks\n2026/01/02 10:00:01 wrong\nwant: 1\ngot: 2\n",
                 "2026/01/02 10:00:01 wrong\nwant: 1\ngot: 2",
