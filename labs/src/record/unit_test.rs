@@ -1,7 +1,7 @@
 //! Runs a unit test of TinyKV with a short time limit.
 //!
-//! The recorder makes a test that ticks a lot many times slower. So the limit applies to a run without
-//! it, and only a test that fails there is run again for its recording.
+//! The recorder makes a test that ticks a lot many times slower. So a recorded run has a limit, too,
+//! but only a run without the recorder can fail by it.
 
 use std::path::Path;
 use std::process::Command;
@@ -11,8 +11,10 @@ use std::time::{Duration, Instant};
 use super::{Recorder, Test, TestRun};
 use crate::error::{Error, Result};
 
-/// A test that fails by chance, as by the order of a map, may pass when it is recorded.
-const RECORDED_TRIES: usize = 50;
+/// A test may fail or loop by chance, as by the order of a map.
+const TRIES: usize = 50;
+/// The recorder makes no test this many times slower.
+const SLOWDOWN_MAX: u32 = 30;
 
 impl Recorder {
     /// Runs a unit test, and records it only if it fails.
@@ -25,30 +27,63 @@ impl Recorder {
         limit: Duration,
         interrupted: &AtomicBool,
     ) -> Result<TestRun> {
-        let run = |(name, value): (&str, &str), limit: Option<Duration>| {
-            let adapt = |mut command: Command, _: &Path| {
-                let flag = limit.map(|limit| format!("-test.timeout={}ms", limit.as_millis()));
-                command.env(name, value).args(flag);
-                command
-            };
-            self.try_run(test, adapt, interrupted).map_err(Error::at(self.overlay.folder()))
-        };
-        let plain = run(("RAFT_SIM_UNRECORDED", "1"), Some(limit))?;
+        let start = Instant::now();
+        let plain = self.run_limited(test, ("RAFT_SIM_UNRECORDED", "1"), limit, interrupted)?;
         if plain.failure.is_none() || plain.is_interrupted {
             return Ok(plain);
         }
-        let start = Instant::now();
-        for _ in (0..RECORDED_TRIES).take_while(|_| start.elapsed() < limit) {
-            let timeout = plain.timeout();
-            let variable = ("RAFT_SIM_TIMED_OUT", timeout.unwrap_or_default());
-            let recorded = run(variable, timeout.and(Some(limit)))?;
+        let (timeout, plain_time) = (plain.timeout(), start.elapsed());
+        let variable = ("RAFT_SIM_TIMED_OUT", timeout.unwrap_or_default());
+        let recorded_limit = timeout.map_or(limit.max(plain_time * SLOWDOWN_MAX), |_| limit);
+        for _ in (0..TRIES).take_while(|_| start.elapsed() < plain_time + limit) {
+            let recorded = self.run_limited(test, variable, recorded_limit, interrupted)?;
             if recorded.is_interrupted {
                 break;
-            } else if recorded.failure.is_some() {
+            } else if recorded.failure.is_some()
+                && (timeout.is_some() || recorded.timeout().is_none())
+            {
                 return Ok(recorded);
             }
         }
         Ok(plain)
+    }
+
+    /// Records a unit test. If that takes too long, [`run_unit_test`](Self::run_unit_test) decides.
+    ///
+    /// # Errors
+    /// The temporary folder cannot be used.
+    pub fn record_unit_test(
+        &self,
+        test: &Test,
+        limit: Duration,
+        interrupted: &AtomicBool,
+    ) -> Result<TestRun> {
+        let recorded = self.run_limited(test, ("RAFT_SIM_TIMED_OUT", ""), limit, interrupted)?;
+        if recorded.timeout().is_none() {
+            return Ok(recorded);
+        }
+        // A test that is too quick for the recorder to be the reason has looped by chance.
+        let start = Instant::now();
+        loop {
+            let run = self.run_unit_test(test, limit, interrupted)?;
+            if run.failure.is_some() || start.elapsed() * SLOWDOWN_MAX > limit {
+                return Ok(run);
+            }
+        }
+    }
+
+    fn run_limited(
+        &self,
+        test: &Test,
+        (name, value): (&str, &str),
+        limit: Duration,
+        interrupted: &AtomicBool,
+    ) -> Result<TestRun> {
+        let adapt = |mut command: Command, _: &Path| {
+            command.env(name, value).arg(format!("-test.timeout={}ms", limit.as_millis()));
+            command
+        };
+        self.try_run(test, adapt, interrupted).map_err(Error::at(self.overlay.folder()))
     }
 }
 

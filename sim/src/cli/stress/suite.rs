@@ -61,7 +61,10 @@ impl Suite {
 
     /// Runs and judges a test, as `record` does.
     pub(super) fn run(&self, test: &Test, seed: u64) -> Result<JudgedTest, Error> {
-        let run = self.recorder.run_seed(test, seed, &self.interrupted)?;
+        let run = match self.limit_of(test) {
+            Some(limit) => self.recorder.record_unit_test(test, limit, &self.interrupted)?,
+            None => self.recorder.run_seed(test, seed, &self.interrupted)?,
+        };
         let noise = (self.clock == Clock::Virtual).then(|| self.recorder.noise(test, seed));
         Ok(JudgedTest::new(&self.code, test, run, noise))
     }
