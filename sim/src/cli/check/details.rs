@@ -25,14 +25,13 @@ pub(super) fn in_full(excerpt: &Excerpt, lab: &Lab) -> Vec<String> {
     lines
 }
 
-/// The most important part that fits into so many rows.
+/// The most important part of a failed unit test that fits into so many rows.
 pub(super) fn shortened(excerpt: &Excerpt, lab: &Lab, rows: usize) -> Vec<String> {
     let mut lines = cut(wrapped("", &excerpt.headline), 2);
     lines.extend(main_quote(excerpt, lab).into_iter().flat_map(|it| cut(it, 1)));
     let left = rows.saturating_sub(lines.len());
-    // Recorded facts matter more than advice.
-    let share = if excerpt.assertion.is_some() { left / 3 } else { left.saturating_sub(2) };
-    let rows_of_facts = left.saturating_sub(ending(excerpt, left).len()).max(share);
+    // The test's message shares the room with the calls that led to it.
+    let rows_of_facts = left.saturating_sub(ending(excerpt, left).len()).max(left / 3);
     lines.extend(cut(facts(&excerpt.facts), rows_of_facts));
     lines.extend(ending(excerpt, rows.saturating_sub(lines.len())));
     cut(lines, rows)

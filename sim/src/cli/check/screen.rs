@@ -1,7 +1,7 @@
-//! The last screen of a check. It fits a terminal of 80 × 24.
+//! The last screen of a check. It is made for a terminal of 80 × 24, and a longer report scrolls.
 //!
-//! It explains one cause. If that does not fit, its full report comes just before the screen. So does
-//! the worst diagnosis, if the screen is about a failed test.
+//! It explains one cause: the first failed unit test, or else the worst that fails a test of the
+//! course, or else the worst. The diagnoses that this displaces come just before the screen.
 
 use raft_sim::TextStyle;
 use raft_sim::internal::verdict::{Presentation, Verdict};
@@ -37,7 +37,9 @@ pub(super) struct Explained {
     /// True if that one was printed in full when it was found.
     pub(super) is_printed: bool,
     /// Before the last screen.
-    pub(super) diagnosis: Option<usize>,
+    pub(super) diagnoses: Vec<usize>,
+    /// All but the shown one. Those that fail a test come first.
+    pub(super) others: Vec<usize>,
 }
 
 pub(super) struct Screen<'a> {
@@ -69,7 +71,7 @@ impl Screen<'_> {
     pub(super) fn say(&self, is_verbose: bool, out: &Output) {
         let mut lines = [self.figures(), self.verdict(out)].concat();
         if !is_verbose {
-            self.explained.diagnosis.into_iter().for_each(|at| self.say_in_full(at, out));
+            self.explained.diagnoses.iter().for_each(|at| self.say_in_full(*at, out));
             if let Some(shown) = self.conclusion.listed.get(self.explained.shown) {
                 let rows = ROWS.saturating_sub(lines.len() + 1);
                 lines = [self.in_detail(shown, rows, out), lines].concat();
@@ -96,11 +98,11 @@ impl Screen<'_> {
     fn say_in_full(&self, at: usize, out: &Output) {
         let Listed { excerpt, file, .. } = &self.conclusion.listed[at];
         let mut lines = [self.title(at, "", out), in_full(excerpt, &self.code.lab)].concat();
-        lines.extend(file.as_deref().filter(|_| at != self.explained.shown).map(how_to_see));
+        lines.extend(file.as_deref().map(how_to_see));
         lines.iter().for_each(|line| out.say(line));
     }
 
-    /// The shown cause in at most so many rows. Prints it in full if it needs more.
+    /// The shown cause. If it was printed before, it gets at most so many rows.
     fn in_detail(&self, shown: &Listed, rows: usize, out: &Output) -> Vec<String> {
         let (Listed { excerpt, failed_test, .. }, at) = (shown, self.explained.shown);
         let found_in = format!("found in {}", self.found_in);
@@ -112,10 +114,7 @@ impl Screen<'_> {
         };
         let rows = rows.saturating_sub(effect.len());
         let mut lines = [self.title(at, "", out), in_full(excerpt, &self.code.lab)].concat();
-        if lines.len() > rows {
-            if !self.explained.is_printed {
-                self.say_in_full(at, out);
-            }
+        if lines.len() > rows && self.explained.is_printed {
             lines = self.title(at, " (in full above)", out);
             lines.extend(shortened(excerpt, &self.code.lab, rows.saturating_sub(lines.len())));
         }
@@ -123,8 +122,8 @@ impl Screen<'_> {
     }
 
     fn other_causes(&self) -> Vec<String> {
-        let all = self.conclusion.listed.iter().zip(&self.names).enumerate();
-        let others = all.filter(|(at, _)| *at != self.explained.shown).map(|(_, it)| it);
+        let others = self.explained.others.iter();
+        let others = others.map(|at| (&self.conclusion.listed[*at], self.names[*at]));
         let (tests, causes): (Vec<_>, Vec<_>) =
             others.partition(|(it, _)| it.excerpt.cause.is_unit_test());
         let mut lines = Vec::new();

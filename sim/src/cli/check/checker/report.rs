@@ -120,19 +120,21 @@ impl Checker<'_> {
 /// Chooses the causes to explain. They are listed by harm.
 fn explained(listed: &[Listed], tracker: &Tracker) -> Explained {
     let cause = |at: &usize| &listed[*at].excerpt.cause;
-    let all = || 0..listed.len();
+    let (mut failing, others): (Vec<_>, Vec<_>) =
+        (0..listed.len()).partition(|at| fails_plain_test(&listed[*at], tracker));
+    failing.sort_by_key(|at| !cause(at).is_explained());
+    let order = [&failing[..], &others].concat();
     let first_test = tracker.failed_unit_tests().next().map(|(_, it)| &it.cause.signature);
-    let unit_test = all().find(|at| Some(&cause(at).signature) == first_test);
-    let before_race =
-        all().find(|at| cause(&0).is_race() && fails_plain_test(&listed[*at], tracker));
-    let shown = unit_test.or(before_race).unwrap_or(0);
-    let diagnoses = all().filter(|at| cause(at).is_explained() && Some(*at) != unit_test);
-    let diagnosis = diagnoses.min_by_key(|at| (*at != shown, cause(at).is_race()));
-    Explained {
-        shown,
-        is_printed: unit_test.is_some(),
-        diagnosis: diagnosis.filter(|at| *at != shown),
-    }
+    let unit_test = order.iter().copied().find(|at| Some(&cause(at).signature) == first_test);
+    let shown = unit_test.or(order.first().copied()).unwrap_or(0);
+    let best_diagnosis = |all: &[usize]| {
+        let all = all.iter().filter(|at| cause(at).is_explained() && Some(**at) != unit_test);
+        let best = all.min_by_key(|at| (**at != shown, cause(at).is_race()));
+        best.copied().filter(|at| *at != shown)
+    };
+    let diagnoses = [&others, &failing].into_iter().filter_map(|it| best_diagnosis(it)).collect();
+    let others = order.into_iter().filter(|at| *at != shown).collect();
+    Explained { shown, is_printed: unit_test.is_some(), diagnoses, others }
 }
 
 /// Returns true if the cause fails a test of the course without the race detector.
