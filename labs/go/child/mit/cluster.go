@@ -91,7 +91,10 @@ func (c *cluster) handle(q protocol.Question, a *protocol.Answer) {
 }
 
 func (c *cluster) hello(peers int, a *protocol.Answer) {
-	a.Hello = &protocol.Hello{Protocol: protocol.Version, MadeBy: "6.5840", Calls: true, Snapshots: protocol.HasSnapshots(), Service: true}
+	a.Hello = &protocol.Hello{
+		Protocol: protocol.Version, MadeBy: "6.5840", Calls: true, RepeatsRequests: true,
+		Snapshots: protocol.HasSnapshots(), Service: true,
+	}
 	for id := range peers {
 		c.peers, a.Peers = append(c.peers, nil), append(a.Peers, id)
 	}
@@ -143,7 +146,7 @@ func (c *cluster) execute(q protocol.Question) error {
 	case q.Do == "serve" || q.Do == "return" || q.Do == "fail":
 		return c.handleCall(q)
 	case q.Do == "lose" || q.Do == "deliver":
-		return c.arrive(q.ID, q.Do == "lose")
+		return c.arrive(q.ID, q.Do == "lose", q.Keep)
 	case q.Do == "service":
 		c.services[q.Peer].delayUs.Store(q.DelayUs)
 		c.services[q.Peer].snapshotEvery.Store(q.SnapshotEvery)

@@ -120,9 +120,21 @@ func (p *peer) describe(m *message) string {
 	return fmt.Sprintf(`%s,"answers":%d`, p.reader.Reply(m.call.method, request.body, m.body), request.id)
 }
 
-func (c *cluster) arrive(id int64, lost bool) error {
+// duplicate returns a request as a call of its own, for whose reply nobody waits.
+func (m *message) duplicate(codec *codec) *message {
+	c, request := *m.call, *m
+	c.request, c.result = &request, make(chan reflect.Value, 1)
+	request.call, request.body = &c, codec.clone(m.body)
+	return &request
+}
+
+func (c *cluster) arrive(id int64, lost, keep bool) error {
 	m := c.inFlight[id]
-	delete(c.inFlight, id)
+	if keep && m != nil {
+		m = m.duplicate(&c.codec)
+	} else {
+		delete(c.inFlight, id)
+	}
 	switch {
 	case m == nil:
 		return fmt.Errorf("message %d is not in flight", id)

@@ -60,6 +60,8 @@ type Hello struct {
 	Service   bool   `json:"service,omitempty"`
 	Store     string `json:"store,omitempty"`
 
+	RepeatsRequests bool `json:"repeats_requests,omitempty"`
+
 	Transfers   bool `json:"transfers,omitempty"`
 	Members     bool `json:"members,omitempty"`
 	LeaderOfTwo bool `json:"leader_of_two,omitempty"`

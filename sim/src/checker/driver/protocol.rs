@@ -179,6 +179,8 @@ pub(super) struct Hello {
     /// virtual clock of its own.
     pub(super) tick_us: Option<u64>,
     pub(super) calls: bool,
+    /// True if a request can arrive twice although messages are calls.
+    repeats_requests: bool,
     pub(super) snapshots: bool,
     /// True if each peer has a service in a thread of its own, which the question `service` sets.
     pub(super) service: bool,
@@ -204,6 +206,11 @@ pub(super) struct Hello {
 }
 
 impl Hello {
+    /// Returns true if the child can deliver a request more than once.
+    pub(super) fn has_repeats(&self) -> bool {
+        !self.calls || self.repeats_requests
+    }
+
     pub(super) fn read(line: &str, peers: u64) -> Result<Self, String> {
         let mut hello: Self = json::from_json(line).map_err(|error| error.reason())?;
         hello.peers.sort_unstable();

@@ -8,7 +8,7 @@ use super::error::ChildError;
 use crate::recording::{Action, stage};
 
 /// Twice the time that the labs' tests allow for an agreement.
-const RECOVERY_US: u64 = 20_000_000;
+pub(super) const RECOVERY_US: u64 = 20_000_000;
 /// The extra recovery time for each command of the run. A correct but slow leader may move by only
 /// one entry per heartbeat: first back to the last matching entry, then forward again.
 const RECOVERY_PER_ENTRY_US: u64 = 400_000;
@@ -96,9 +96,14 @@ fn expect_answers(cluster: &mut Cluster<'_>, peers: &[u64]) -> Result<(), ChildE
     let is_done =
         |it: &Cluster<'_>| it.leader_among(peers).filter(|_| it.busy_clients().is_empty());
     cluster.run_until(rest_us, is_done)?;
+    expect_leader_now(cluster, peers, since_us);
+    Ok(())
+}
+
+/// Records that these peers have had their time to elect a leader.
+pub(super) fn expect_leader_now(cluster: &mut Cluster<'_>, peers: &[u64], since_us: u64) {
     let peers = peers.iter().map(|&peer| cluster.number(peer)).collect();
     cluster.record(Action::Expect { since_us, peers, command: None });
-    Ok(())
 }
 
 /// Runs until these peers have a leader and have applied a new command, or until the time limit.
@@ -115,8 +120,7 @@ pub(super) fn expect_progress_since(
 ) -> Result<(), ChildError> {
     if !cluster.takes_commands() {
         cluster.run_until(RECOVERY_US, |it| it.leader_among(peers))?;
-        let peers = peers.iter().map(|&peer| cluster.number(peer)).collect();
-        cluster.record(Action::Expect { since_us, peers, command: None });
+        expect_leader_now(cluster, peers, since_us);
         return Ok(());
     }
     let command = cluster.new_command();

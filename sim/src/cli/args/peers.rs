@@ -8,7 +8,8 @@ use std::time::Duration;
 use clap::ArgGroup;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use raft_labs::FieldName;
-use raft_sim::internal::all_scenarios;
+use raft_sim::checker::driver::Directed;
+use raft_sim::internal::{all_scenarios, is_only_for_tasks};
 
 use super::{duration, seeds, threads};
 
@@ -106,5 +107,7 @@ impl PeersArgs {
 }
 
 fn scenarios() -> PossibleValuesParser {
-    all_scenarios().map(|it| PossibleValue::new(it.name).help(it.about)).into()
+    let value =
+        |it: &Directed| PossibleValue::new(it.name).help(it.about).hide(is_only_for_tasks(it));
+    all_scenarios().map(value).into()
 }

@@ -11,9 +11,11 @@ use std::sync::Arc;
 
 use raft_labs::ChildProgram;
 use raft_sim::PROGRAM_VERSION;
-use raft_sim::checker::driver::{Check, Program, Run, StoredRun, check_protocol};
+use raft_sim::checker::driver::{Check, Directed, Program, Run, StoredRun, check_protocol};
 use raft_sim::internal::verdict::{Gap, Verdict};
-use raft_sim::internal::{ReplayDifference, program_of, repeat_run, scenarios_for, verify_answers};
+use raft_sim::internal::{
+    ReplayDifference, is_only_for_tasks, program_of, repeat_run, scenarios_for, verify_answers,
+};
 use serde_json::{Value, json};
 
 use self::report::{Report, printable_lines, say_lines};
@@ -51,6 +53,15 @@ pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, Stop> {
     if args.stage.is_some() && args.lab_folder().is_some() {
         let reason = "--stage requires a JavaScript Raft, such as peer.js, or --exec";
         return Err(Stop::Error(reason.into()));
+    }
+    let scenario = args.scenario.as_deref().and_then(|name| Directed::named(name).ok());
+    if let Some(Directed { name, .. }) = scenario.filter(is_only_for_tasks)
+        && args.lab_folder().is_some()
+    {
+        return Err(Stop::Error(format!(
+            "{name} is a check of \"Write your Raft\". `raft-sim help peers` lists the scenarios \
+             for a lab"
+        )));
     }
     if args.exec.is_some() && args.stage > Some(stages::LAST_OF_RAFT) {
         let reason =

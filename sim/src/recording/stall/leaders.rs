@@ -130,12 +130,24 @@ fn why_leaderless(window: &Window<'_>) -> (Diagnosis, Option<usize>) {
             Some(waits) => (waits, None),
             None => (Diagnosis::VotesRefused, call.answer.map(|(line, _)| line)),
         },
-        (None, None) if requests.is_empty() => (waits.unwrap_or(Diagnosis::NobodyCampaigns), None),
+        (None, None) if requests.is_empty() => match waits {
+            Some(waits) => (waits, None),
+            None => (Diagnosis::NobodyCampaigns, last_refused_vote(window)),
+        },
         (None, _) if !window.recording.would_show(Content::Messages) => {
             (Diagnosis::Unrecorded(Content::Messages), None)
         }
         (None, _) => (Diagnosis::VotesUnanswered, requests.last().map(|call| call.sent)),
     }
+}
+
+/// A vote that a peer still refuses at the end. The handler of that request may reset the timer.
+fn last_refused_vote(window: &Window<'_>) -> Option<usize> {
+    let refusals = window.lines_with(|action| {
+        let kinds = [MessageType::VoteResponse, MessageType::PreVoteResponse];
+        action.sent().is_some_and(|(.., it)| kinds.contains(&it.kind) && it.reject == Some(true))
+    });
+    refusals.last().copied().filter(|line| window.time_of(*line) + GRACE_US > window.until_us)
 }
 
 fn requests_vote(call: &Call<'_>) -> bool {

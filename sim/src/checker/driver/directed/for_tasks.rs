@@ -102,7 +102,7 @@ impl Cluster<'_> {
             "The same request is delivered to n{voter} repeatedly.",
             "同一个请求一再到达节点 {voter}。"
         );
-        self.repeat(id, 24 * HEARTBEAT_US, |it| it.held().any(asks))?;
+        self.repeat(&[id], 24 * HEARTBEAT_US, |it| it.held().any(asks))?;
         self.gate = None;
         self.discard(|_| true);
         Ok(())
@@ -138,7 +138,7 @@ fn many_campaigns(cluster: &mut Cluster<'_>) -> Step {
 fn refused_votes(cluster: &mut Cluster<'_>) -> Step {
     let [granted, refused] = hold_two_requests(cluster)?;
     cluster.start(VOTER)?;
-    cluster.release_copy(granted);
+    cluster.deliver_copy(granted)?;
     // The second copy comes before the winner's first heartbeat can.
     cluster.run_for(100)?;
     cluster.start_and_ask(VOTER, granted)?;

@@ -8,13 +8,15 @@ pub(crate) mod for_stages;
 pub(crate) mod for_tasks;
 mod logs;
 mod members;
+mod refused_requests;
 mod snapshots;
 mod steps;
 mod store;
 mod table;
 
 use self::Feature::{
-    Commands, EmptyPeer, LeaderOfTwo, Members, Restarts, Service, Snapshots, Store, Transfers,
+    Commands, EmptyPeer, LeaderOfTwo, Members, Repeats, Restarts, Service, Snapshots, Store,
+    Transfers,
 };
 use self::steps::{Halt, Step};
 use super::awaited::Awaited;
@@ -30,6 +32,8 @@ pub enum Feature {
     Commands,
     /// Its peers save their state. Only an unfinished Raft lacks this.
     Restarts,
+    /// A request can arrive more than once.
+    Repeats,
     /// Its peers take snapshots.
     Snapshots,
     /// Its peers have services that can be slow.
@@ -47,13 +51,24 @@ pub enum Feature {
 }
 
 impl Feature {
-    pub(super) const ALL: [Self; 9] =
-        [Commands, Restarts, Snapshots, Service, Transfers, Members, EmptyPeer, LeaderOfTwo, Store];
+    pub(super) const ALL: [Self; 10] = [
+        Commands,
+        Restarts,
+        Repeats,
+        Snapshots,
+        Service,
+        Transfers,
+        Members,
+        EmptyPeer,
+        LeaderOfTwo,
+        Store,
+    ];
 
     pub(super) fn is_in(self, hello: &Hello) -> bool {
         match self {
             Commands => hello.has_commands(),
             Restarts => hello.has_restarts(),
+            Repeats => hello.has_repeats(),
             Snapshots => hello.snapshots,
             Service => hello.service,
             Transfers => hello.transfers,
@@ -72,6 +87,11 @@ pub fn needs_of(directed: &Directed) -> &'static [Feature] {
 /// The scenarios of the search, and then those of the stages.
 pub fn all_scenarios() -> impl Iterator<Item = &'static Directed> {
     table::TABLE.iter().chain(&for_stages::FOR_STAGES).chain(&for_tasks::FOR_TASKS)
+}
+
+/// Returns true if only a Raft in stages gets this scenario. It may copy replies, which no lab can.
+pub fn is_only_for_tasks(directed: &Directed) -> bool {
+    for_tasks::FOR_TASKS.iter().any(|it| it.name == directed.name)
 }
 
 /// A directed scenario.

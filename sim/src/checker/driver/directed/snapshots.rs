@@ -522,7 +522,7 @@ fn go_back_too_far(cluster: &mut Cluster<'_>, all_compact: bool) -> Step {
         "节点 {old} 的一次拒绝到达了很多次。"
     );
     cluster.lose(move |flight| flight.to == old);
-    (0..TAIL).for_each(|_| cluster.release_copy(refusal));
+    (0..TAIL).try_for_each(|_| cluster.deliver_copy(refusal))?;
     cluster.await_replies()?;
     cluster.expect_all()
 }

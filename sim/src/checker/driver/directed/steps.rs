@@ -84,20 +84,27 @@ impl Cluster<'_> {
         self.await_ticks()
     }
 
-    /// Lets copies of a held message arrive more often than ticks, until `is_done` or for `limit_us`.
+    /// Lets a copy of a held message arrive, unless that would return from a call twice.
+    pub(super) fn deliver_copy(&mut self, id: u64) -> Step {
+        let hello = &self.history.hello;
+        let is_request = self.held().any(|it| it.id == id && it.is_request());
+        if hello.calls && !(is_request && hello.has_repeats()) {
+            return Err(Halt::NotReached);
+        }
+        self.release_copy(id);
+        Ok(())
+    }
+
+    /// Lets copies of held messages arrive more often than ticks, until `is_done` or for `limit_us`.
     pub(super) fn repeat(
         &mut self,
-        id: u64,
+        ids: &[u64],
         limit_us: u64,
         is_done: impl Fn(&Self) -> bool,
     ) -> Step {
-        // No call arrives twice.
-        if self.history.hello.calls {
-            return Err(Halt::NotReached);
-        }
         let end_us = self.now_us + limit_us;
         while self.now_us < end_us && !is_done(self) {
-            self.release_copy(id);
+            ids.iter().try_for_each(|id| self.deliver_copy(*id))?;
             self.run_for(ROUND_TRIP_US)?;
         }
         Ok(())
@@ -113,7 +120,7 @@ impl Cluster<'_> {
         self.lose(move |flight| flight.to == follower || flight.from == follower);
         self.discard(|flight| flight.id != id);
         self.start(follower)?;
-        self.repeat(id, 10 * HEARTBEAT_US, |_| false)?;
+        self.repeat(&[id], 10 * HEARTBEAT_US, |_| false)?;
         self.discard(|_| true);
         self.gate = None;
         Ok(())

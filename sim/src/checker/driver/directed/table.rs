@@ -1,7 +1,7 @@
 //! The scenarios of a whole search.
 
 use super::Feature::*;
-use super::{Directed, elections, logs, members, snapshots, store};
+use super::{Directed, elections, logs, members, refused_requests, snapshots, store};
 
 pub(super) const TABLE: &[Directed] = &[
     Directed {
@@ -122,6 +122,20 @@ pub(super) const TABLE: &[Directed] = &[
         peers: 5,
         needs: &[],
         script: elections::deaf_leader_of_five,
+    },
+    Directed {
+        name: "refused-rival",
+        about: "Three voters must elect a leader while a rival of their candidate keeps asking.",
+        peers: 5,
+        needs: &[Repeats],
+        script: refused_requests::rival,
+    },
+    Directed {
+        name: "refused-laggard",
+        about: "Three voters must elect a leader while a peer with an outdated log keeps asking.",
+        peers: 5,
+        needs: &[Commands, Repeats],
+        script: refused_requests::laggard,
     },
     Directed {
         name: "old-vote-request",
