@@ -10,7 +10,7 @@ pub use crate::checker::driver::{
     process::{at_stage, repeat_run, shrink_keeping},
 };
 pub use crate::checker::driver::{
-    directed::{Feature, all_scenarios, needs_of},
+    directed::{Feature, all_scenarios, is_only_for_tasks, needs_of},
     replay::{ReplayDifference, program_of, verify_answers},
     run::features_of,
 };
@@ -33,6 +33,7 @@ pub use crate::log_import::template::placeholder_names;
 pub use crate::recording::assertion::{
     AssertionFact, AssertionFactKind, FailedAssertion, failed_assertion,
 };
+pub use crate::recording::cleared_vote::{ClearedVote, cleared_vote};
 pub use crate::recording::clients::browse::{
     CallEnd, LogIndexes, RequestCall, calls_of, is_about_clients, peer_behind, requests_in,
     tied_request,

@@ -20,9 +20,9 @@ macro_rules! seams {
 }
 
 #[rustfmt::skip]
-const FILES: [(&str, &str); 17] = seams![
-    "batches", "callbacks", "clients", "disk", "members", "meta", "peer", "phases", "places",
-    "readys", "region", "replicas", "seams", "send", "source", "timeouts", "values"
+const FILES: [(&str, &str); 18] = seams![
+    "batches", "blocked", "callbacks", "clients", "disk", "members", "meta", "peer", "phases",
+    "places", "readys", "region", "replicas", "seams", "send", "source", "timeouts", "values"
 ];
 const REGIONS: &str = include_str!("../../go/raftstore/regions.go");
 pub(super) const RACE_SUPPRESSIONS: &str = include_str!("../../go/raftstore/race_suppressions.txt");

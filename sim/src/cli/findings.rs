@@ -4,9 +4,9 @@ use raft_sim::internal::verdict::{Cause, Signature, Verdict};
 use raft_sim::internal::{
     AssertionFact, ClientFinding, Coverage, FailedAssertion, Panic, Quote, QuotedFact,
     RaftstoreFinding, RowStatus, Stall, StallRow, TiedRequest, advice_after_facts, advice_on,
-    blame_for, caution_on, client_finding, coverage_of, failed_assertion, last_timeout,
-    main_finding, package_of, panic_in, quoted_action, quoted_facts, quotes_of, raftstore_findings,
-    region_of, stage_of_broken_task, stall_in,
+    blame_for, caution_on, cleared_vote, client_finding, coverage_of, failed_assertion,
+    last_timeout, main_finding, package_of, panic_in, quoted_action, quoted_facts, quotes_of,
+    raftstore_findings, region_of, stage_of_broken_task, stall_in,
 };
 use raft_sim::recording::{Finding, Recording, Symptom};
 use raft_sim::{Invariant, TextStyle};
@@ -264,6 +264,7 @@ pub(crate) fn json(recording: &Recording) -> Value {
             "before": before,
             "now": now,
             "lines": quotes_of(recording, finding).map(|quote| quote.as_ref().map(quote_json)),
+            "cleared_vote": cleared_vote(recording, finding).and_then(|it| it.quote).as_ref().map(quote_json),
             "where_to_look": advice_on(recording, finding, STYLE),
             "whose_fault": blame_for(recording, finding, STYLE),
             "requests": client_finding(recording, finding).map(|it| needed(&it).map(request_json).collect::<Vec<_>>()),

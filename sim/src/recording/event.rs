@@ -163,6 +163,14 @@ pub enum Blockage {
     WaitsForLock,
     /// It belongs to the service, which reads no more entries.
     ServiceWaits,
+    /// It is the worker of a raftstore, and waits there in a call of `HandleRaftReady`.
+    InHandleRaftReady,
+    /// The same in `HandleMsg`.
+    InHandleMsg,
+    /// The same in `proposeRaftCommand`.
+    InProposeRaftCommand,
+    /// That call has returned after all.
+    Returned,
 }
 
 impl BytesIn {
@@ -172,11 +180,41 @@ impl BytesIn {
 }
 
 impl Blockage {
-    pub(super) const ALL: [Self; 4] =
-        [Self::TookLock, Self::WaitsWithLock, Self::WaitsForLock, Self::ServiceWaits];
+    pub(super) const ALL: [Self; 8] = [
+        Self::TookLock,
+        Self::WaitsWithLock,
+        Self::WaitsForLock,
+        Self::ServiceWaits,
+        Self::InHandleRaftReady,
+        Self::InHandleMsg,
+        Self::InProposeRaftCommand,
+        Self::Returned,
+    ];
     /// The words of the format, in the order of `ALL`.
-    pub(super) const WORDS: &[&str] =
-        &["took_lock", "waits_with_lock", "waits_for_lock", "service_waits"];
+    pub(super) const WORDS: &[&str] = &[
+        "took_lock",
+        "waits_with_lock",
+        "waits_for_lock",
+        "service_waits",
+        "in_handle_raft_ready",
+        "in_handle_msg",
+        "in_propose_raft_command",
+        "returned",
+    ];
+
+    pub(super) fn is_about_lock(self) -> bool {
+        matches!(self, Self::TookLock | Self::WaitsWithLock | Self::WaitsForLock)
+    }
+
+    /// The function from which a raftstore's worker has not returned.
+    pub(super) fn open_call(self) -> Option<&'static str> {
+        match self {
+            Self::InHandleRaftReady => Some("HandleRaftReady"),
+            Self::InHandleMsg => Some("HandleMsg"),
+            Self::InProposeRaftCommand => Some("proposeRaftCommand"),
+            _ => None,
+        }
+    }
 }
 
 /// The state of a peer, without its log. None means unknown.

@@ -1,9 +1,13 @@
 //! What a verdict needs to know about a recording, beside its findings.
 
 use super::clients;
-use super::source::Quote;
+use super::source::{Quote, split};
 use super::stall::Stall;
 use super::{Action, Finding, Recording};
+
+/// So many lines of a stack tell two panics apart. Outer ones only say how the same faulty caller
+/// was reached.
+const PLACES_OF_PANIC: usize = 3;
 
 /// Why the run made no progress, if it failed for that reason.
 pub fn stall_in(recording: &Recording) -> Option<&Stall> {
@@ -14,12 +18,26 @@ pub(crate) fn has_panic(recording: &Recording) -> bool {
     recording.first_panic.is_some()
 }
 
-/// The place of the first panic, and those of its callers.
-pub(crate) fn places_of_panic(recording: &Recording) -> &[Box<str>] {
-    recording
-        .first_panic
-        .and_then(|line| recording.events[line].source.as_deref())
-        .unwrap_or_default()
+/// The place of the first panic, and those of its first callers.
+pub(crate) fn places_of_panic(recording: &Recording) -> Vec<Box<str>> {
+    let source = recording.first_panic.and_then(|line| recording.events[line].source.as_deref());
+    nearest_callers(source.unwrap_or_default())
+}
+
+/// The first places of a stack, each as `file:number function`. What lies between two calls of one
+/// function is left out, so the depth of a recursion makes no difference.
+pub(crate) fn nearest_callers(stack: &[Box<str>]) -> Vec<Box<str>> {
+    let function =
+        |place| split(place).map(|(file, _, name)| (file, name)).filter(|it| !it.1.is_empty());
+    let mut places: Vec<&str> = Vec::new();
+    for place in stack {
+        let own = function(place);
+        match places.iter().position(|inner| own.is_some() && function(inner) == own) {
+            Some(inner) => places.truncate(inner + 1),
+            None => places.push(place),
+        }
+    }
+    places.into_iter().take(PLACES_OF_PANIC).map(Box::from).collect()
 }
 
 /// What the service did wrong, if the finding is about a client and the recording tells.
@@ -63,5 +81,6 @@ pub struct Panic<'a> {
 pub fn panic_in(recording: &Recording) -> Option<Panic<'_>> {
     let line = recording.first_panic?;
     let Action::Crash { peer, error } = &recording.events[line].action else { return None };
-    Some(Panic { peer: *peer, error: error.as_deref()?, quote: recording.quote(line) })
+    let quote = recording.quote_of(&places_of_panic(recording));
+    Some(Panic { peer: *peer, error: error.as_deref()?, quote })
 }

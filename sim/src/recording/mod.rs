@@ -26,6 +26,7 @@
 // | `ready.rs`, `reaction.rs` | the phases of a raftstore's Readys; what came into a peer, and what it did then |
 // | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
 // | `wrong_message.rs` | the message that has caused a finding or a stall |
+// | `cleared_vote.rs` | the assignment that has allowed a second vote |
 // | `witnesses.rs` | whether messages and applies confirm the logs that a recorder has guessed |
 // | `entry_counts.rs` | whether logs and applies confirm the number of entries in appends |
 // | `harm.rs`, `chains.rs` | which findings a cluster survives, and which follow from others |
@@ -40,6 +41,7 @@ pub(crate) mod assertion;
 mod causality;
 mod chains;
 mod checks;
+pub(crate) mod cleared_vote;
 pub(crate) mod client_action;
 pub(crate) mod clients;
 mod connected;

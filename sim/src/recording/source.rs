@@ -5,6 +5,7 @@
 //! places, so that the page can show them without the user's files.
 
 use super::assertion::failed_assertion;
+use super::cleared_vote::cleared_vote;
 use super::raftstore::raftstore_findings;
 use super::{Action, Event, Finding, MessageType, Recording, State, Symptom};
 use crate::invariants::Evidence;
@@ -48,7 +49,7 @@ impl Quote {
 }
 
 /// Splits `file:number function`. The function may be missing.
-fn split(place: &str) -> Option<(&str, u64, &str)> {
+pub(super) fn split(place: &str) -> Option<(&str, u64, &str)> {
     let (file, rest) = place.rsplit_once(':')?;
     let (number, function) = rest.split_once(' ').unwrap_or((rest, ""));
     Some((file, number.parse().ok()?, function))
@@ -193,7 +194,8 @@ pub fn quotes_of(recording: &Recording, finding: &Finding) -> [Option<Quote>; 2]
 pub fn add_quotes(recording: &mut Recording, package: &str, read: &dyn Fn(&str) -> Option<String>) {
     let of_findings = recording.findings.iter().flat_map(|it| quotes_of(recording, it)).flatten();
     let of_messages = recording.wrong_messages().filter_map(|it| it.quote(recording));
-    let of_findings = of_findings.chain(of_messages);
+    let of_votes = recording.findings.iter().filter_map(|it| cleared_vote(recording, it)?.quote);
+    let of_findings = of_findings.chain(of_messages).chain(of_votes);
     let rows = recording.stall.iter().flat_map(|stall| &stall.rows);
     let of_raftstore = raftstore_findings(recording).into_iter().filter_map(|it| it.quote);
     let quotes: Vec<Quote> =

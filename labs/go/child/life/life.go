@@ -76,7 +76,7 @@ func Recover() {
 	if l == nil {
 		panic(value)
 	}
-	l.OnPanic(protocol.DescribePanic(value), recorder.Here().Source())
+	l.OnPanic(protocol.DescribePanic(value), recorder.SourceOfPanic())
 	select {}
 }
 

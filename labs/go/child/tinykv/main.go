@@ -45,7 +45,7 @@ func (c *cluster) handle(q protocol.Question, a *protocol.Answer) {
 		if value := recover(); value != nil {
 			delete(c.running, q.Peer)
 			text, _ := json.Marshal(protocol.DescribePanic(value)) // cannot fail for a string
-			a.AddText(q.Peer, `"crash","error":`+string(text)+readerOf(new(raft.Raft), 0).Source())
+			a.AddText(q.Peer, `"crash","error":`+string(text)+readerOf(new(raft.Raft), 0).SourceOfPanic())
 		}
 	}()
 	var err error

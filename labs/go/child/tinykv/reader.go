@@ -12,8 +12,8 @@ import (
 // A reader reads one life of a Raft. It is the recorder's, which the overlay adds to the student's
 // package. Its texts are events from the value of `do` on.
 type reader interface {
-	// Source returns the field `source` of an event, with the student's lines on the present stack.
-	Source() string
+	// SourceOfPanic returns the field `source` of an event, with the student's lines on the present stack.
+	SourceOfPanic() string
 	// Complaints names the fields that are missing, with an error if no run is possible.
 	Complaints() (notes []string, err error)
 	// Changes returns the events since the last call. The disk stands in for missing fields.

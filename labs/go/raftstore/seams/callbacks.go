@@ -29,11 +29,12 @@ func kindsOf(parts value) string {
 
 // Propose runs at the start of proposeRaftCommand, and its result at the end.
 func Propose(handler, request, callback interface{}) func() {
+	endCall := beginCall("in_propose_raft_command", handler)
 	guard.Lock()
 	defer guard.Unlock()
 	p := peerOf(valueOf(handler))
 	if p == nil || !valueOf(callback).exists() || cluster.commands[callback] != nil {
-		return func() {}
+		return endCall
 	}
 	requests := valueOf(request).get("Requests")
 	c := &command{peer: p, operation: operationOf(requests), kinds: kindsOf(requests), answer: culprit{store: p.store}}
@@ -44,6 +45,7 @@ func Propose(handler, request, callback interface{}) func() {
 	}
 	before, isRead := Recorder.State(p.raft)
 	return func() {
+		endCall()
 		guard.Lock()
 		defer guard.Unlock()
 		if after, _ := Recorder.State(p.raft); isRead && after.LastIndex > before.LastIndex {

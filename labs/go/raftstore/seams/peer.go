@@ -106,33 +106,37 @@ func peerOf(handler value) *peer {
 
 // HandleMsg returns what runs at the end of HandleMsg.
 func HandleMsg(handler interface{}) func() {
+	endCall := beginCall("in_handle_msg", handler)
 	return func() {
+		endCall()
 		if isPanicking() {
-			recordPanic(valueOf(handler), here())
+			recordPanic(valueOf(handler))
 		}
 	}
 }
 
 // HandleRaftReady runs at the start of that method, and its result at the end.
 func HandleRaftReady(handler interface{}) func() {
+	endCall := beginCall("in_handle_raft_ready", handler)
 	guard.Lock()
 	defer guard.Unlock()
 	p := peerOf(valueOf(handler))
 	if p == nil {
-		return func() {}
+		return endCall
 	}
 	p.ready.isHandled, p.ready.persist = true, nil
 	cluster.handling[p.database("Kv")], cluster.handling[p.database("Raft")] = p, p
 	return func() {
+		defer endCall()
 		if isPanicking() {
-			recordPanic(valueOf(handler), here())
+			recordPanic(valueOf(handler))
 		} else {
 			p.afterReady(valueOf(handler))
 		}
 	}
 }
 
-func recordPanic(handler value, where stack) {
+func recordPanic(handler value) {
 	guard.Lock()
 	defer guard.Unlock()
 	if p := peerOf(handler); p != nil {
@@ -141,7 +145,7 @@ func recordPanic(handler value, where stack) {
 			p.compareFirstMembers(raft)
 		}
 		// Only Go's output has the reason, and `raft-sim` fills it in.
-		Recorder.Write(p.region.id, fmt.Sprintf(`"peer":%d,"do":"crash","error":"panic"%s`, p.store, where.source()))
+		Recorder.Write(p.region.id, fmt.Sprintf(`"peer":%d,"do":"crash","error":"panic"%s`, p.store, sourceOfPanic()))
 	}
 }
 

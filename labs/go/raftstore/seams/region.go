@@ -65,13 +65,22 @@ type storeMeta struct {
 	ranges                []keyRange
 }
 
+// tryLock waits only before Go 1.18. After a missing Unlock, the student's next Lock should be the
+// line that blocks.
+func tryLock(lock sync.Locker) bool {
+	if newer, ok := lock.(interface{ TryLock() bool }); ok {
+		return newer.TryLock()
+	}
+	lock.Lock()
+	return true
+}
+
 func readStoreMeta(meta value, id uint64) (read storeMeta) {
-	if lock, ok := meta.plain().(sync.Locker); ok {
-		lock.Lock()
-		defer lock.Unlock()
-	} else {
+	lock, ok := meta.plain().(sync.Locker)
+	if !ok || !tryLock(lock) {
 		return read // another goroutine may be writing
 	}
+	defer lock.Unlock()
 	if regions := meta.get("regions"); regions.Kind() == reflect.Map && regions.Type().Key() == reflect.TypeOf(id) {
 		read.hasRegions, read.region = true, regionStateOf(value{regions.MapIndex(reflect.ValueOf(id))})
 	}

@@ -14,6 +14,8 @@ import (
 const (
 	placesMax = 3
 	framesMax = 24
+	// raft-sim leaves out the recursion in the stack of a panic, and needs the callers behind it.
+	framesOfPanicMax = 64
 )
 
 // labPrefix begins the import paths of the lab's packages.
@@ -32,11 +34,23 @@ func here() stack {
 	return callers[:runtime.Callers(3, callers)]
 }
 
-// places returns the lab's lines, the innermost first.
-func (s stack) places() (places []string) {
-	for frames, more := runtime.CallersFrames(s), len(s) > 0; more && len(places) < placesMax; {
+func (s stack) frames() (all []runtime.Frame) {
+	for frames, more := runtime.CallersFrames(s), len(s) > 0; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
+		all = append(all, frame)
+	}
+	return all
+}
+
+func (s stack) places() []string { return placesIn(s.frames(), placesMax) }
+
+// placesIn returns at most so many of the lab's lines, the innermost first.
+func placesIn(frames []runtime.Frame, count int) (places []string) {
+	for _, frame := range frames {
+		if len(places) == count {
+			break
+		}
 		name, file := strings.TrimPrefix(frame.Function, labPrefix), path.Base(frame.File)
 		if name == frame.Function || strings.HasPrefix(file, "raft_sim_") || !strings.HasSuffix(file, ".go") {
 			continue
@@ -54,12 +68,19 @@ func (s stack) places() (places []string) {
 	return places
 }
 
-// source returns the field `source` of an event, or nothing.
-func (s stack) source() string {
-	if places := s.places(); places != nil {
-		return `,"source":` + asJSON(places)
+func (s stack) source() string { return sourceOf(s.places()) }
+
+func sourceOfPanic() string {
+	callers := make(stack, framesOfPanicMax)
+	return sourceOf(placesIn(callers[:runtime.Callers(1, callers)].frames(), framesOfPanicMax))
+}
+
+// sourceOf returns the field `source` of an event, or nothing.
+func sourceOf(places []string) string {
+	if places == nil {
+		return ""
 	}
-	return ""
+	return `,"source":` + asJSON(places)
 }
 
 // The skeleton's functions that do the work of a phase. The phase has the line that calls them.
@@ -86,10 +107,8 @@ func (s stack) callSite() callSite {
 			site.place = place[:end]
 		}
 	}
-	for frames, more := runtime.CallersFrames(s), true; more && !site.isInReady; {
-		var frame runtime.Frame
-		frame, more = frames.Next()
-		site.isInReady = strings.HasSuffix(frame.Function, ".HandleRaftReady")
+	for _, frame := range s.frames() {
+		site.isInReady = site.isInReady || strings.HasSuffix(frame.Function, ".HandleRaftReady")
 	}
 	callSites[key] = site
 	return site

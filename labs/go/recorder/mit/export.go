@@ -31,6 +31,7 @@ var (
 
 	Here, Goroutine       = recHere, recGoroutine
 	Blocked, ServiceWaits = recBlocked, recServiceWaits
+	SourceOfPanic         = recSourceOfPanic
 
 	AnswerOf, ReplyText, IsRefusal = recAnswerOf, recReplyText, recIsRefusal
 

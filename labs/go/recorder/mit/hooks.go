@@ -77,7 +77,7 @@ func recPanics() {
 	for _, cluster := range recClusters {
 		for _, p := range cluster.peers {
 			if len(cluster.peers) == 1 && cluster.count > 1 {
-				p.write(recNow(), `"crash","error":"panic"`+recHere().source())
+				p.write(recNow(), `"crash","error":"panic"`+recSourceOfPanic())
 			}
 		}
 	}

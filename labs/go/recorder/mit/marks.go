@@ -24,6 +24,8 @@ var recService = os.Getenv("RAFT_SIM_SERVICE")
 const (
 	recPlacesMax = 3
 	recMarksMax  = 16
+	// `raft-sim` leaves out the recursion in the stack of a panic, and needs the callers behind it.
+	recFramesOfPanicMax = 64
 )
 
 // recCallers is the stack of a goroutine, which is cheap to take and to compare.
@@ -61,8 +63,10 @@ func recStudentsFrame(function, file string, line int) (recFrame, bool) {
 	return recFrame{function, strings.TrimPrefix(folder+rest[:dot]+"/"+name, "/"), line, folder != ""}, true
 }
 
-func (callers recCallers) frames() (found []recFrame) {
-	for frames, more := runtime.CallersFrames(callers[:]), callers[0] != 0; more; {
+func (callers recCallers) frames() []recFrame { return recFramesOf(callers[:]) }
+
+func recFramesOf(callers []uintptr) (found []recFrame) {
+	for frames, more := runtime.CallersFrames(callers), callers[0] != 0; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
 		if own, ok := recStudentsFrame(frame.Function, frame.File, frame.Line); ok {
@@ -84,9 +88,16 @@ func (callers recCallers) source() string {
 	return known.(string)
 }
 
-func recSourceOf(frames []recFrame) string {
+func recSourceOfPanic() string {
+	var callers [recFramesOfPanicMax]uintptr
+	return recSourceOfFirst(recFramesOf(callers[:runtime.Callers(1, callers[:])]), recFramesOfPanicMax)
+}
+
+func recSourceOf(frames []recFrame) string { return recSourceOfFirst(frames, recPlacesMax) }
+
+func recSourceOfFirst(frames []recFrame, count int) string {
 	var places []string
-	for i := 0; i < len(frames) && i < recPlacesMax; i++ {
+	for i := 0; i < len(frames) && i < count; i++ {
 		places = append(places, fmt.Sprintf("%s:%d %s", frames[i].file, frames[i].line, frames[i].function))
 	}
 	if places == nil {

@@ -38,6 +38,10 @@ func (p *recPeer) changes() (events []string) {
 	p.unplacedApplies = nil
 	now.commit = p.readCommit()
 	p.state = now
+	if source := p.sourceOfClearedVote(old, now); source != "" {
+		old.vote = -1
+		events = append(events, old.event()+source)
+	}
 	// The commit index gets an event of its own, because another line has set it.
 	first := recState{now.term, now.vote, old.commit, now.role}
 	if !p.hasState {
@@ -51,6 +55,19 @@ func (p *recPeer) changes() (events []string) {
 	p.hasState = true
 	p.lines.follow()
 	return events
+}
+
+// sourceOfClearedVote returns the line that has taken back a vote within its term. Before the next
+// reading, another line may have changed the role or voted again.
+func (p *recPeer) sourceOfClearedVote(old, now recState) string {
+	if !p.hasState || now.term != old.term || old.vote < 0 || now.vote == old.vote {
+		return ""
+	}
+	first := p.lines.ofField(&recRaft.vote, true)
+	if now.vote >= 0 && first == p.lines.ofField(&recRaft.vote, false) {
+		return ""
+	}
+	return first
 }
 
 // mainChange returns the field that says the most about a change of the state.

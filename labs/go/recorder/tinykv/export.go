@@ -46,7 +46,7 @@ func (d *recDriven) Changes(saved Storage) (events []string) {
 func (d *recDriven) Term() uint64 { return recTerm.number(d.raft) }
 func (d *recDriven) Leads() bool  { return d.state.role == "leader" }
 
-func (d *recDriven) Source() string { return recHere().source() }
+func (d *recDriven) SourceOfPanic() string { return recSourceOfPanic() }
 
 func (d *recDriven) Receive(m pb.Message, id int64) {
 	d.request, d.requestID = d.content(&m, m.From, d.id), id

@@ -550,6 +550,10 @@ func (r *recReader) readState(storage Storage) {
 	}
 	term, role := text(recTerm, now.term), text(recRole, `"`+now.role+`"`)
 	vote, commit := text(recVote, r.numberOf(now.vote)), text(recCommit, now.commit)
+	if source := r.sourceOfClearedVote(old, now); source != "" {
+		old.vote = 0
+		r.add(`"state"%s%s`, text(recVote, 0), source)
+	}
 	switch {
 	case !r.started:
 		r.add(`"state"%s%s%s%s`, term, role, vote, commit)
@@ -564,6 +568,19 @@ func (r *recReader) readState(storage Storage) {
 	if now.commit != old.commit {
 		r.add(`"state"%s%s`, commit, r.lines.of(recCommit, false))
 	}
+}
+
+// sourceOfClearedVote returns the line that has taken back a vote within its term. Before the next
+// reading, another line may have changed the role or voted again.
+func (r *recReader) sourceOfClearedVote(old, now recState) string {
+	if now.term != old.term || old.vote == 0 || now.vote == old.vote {
+		return ""
+	}
+	first := r.lines.of(recVote, true)
+	if now.vote != 0 && first == r.lines.of(recVote, false) {
+		return ""
+	}
+	return first
 }
 
 func (r *recReader) readSnapshot(storage Storage) {

@@ -5,19 +5,21 @@ use std::fmt::Debug;
 use crate::checker::driver::{ChildError, Defect, Run};
 use crate::go_test;
 use crate::invariants::Invariant;
-use crate::recording::facts::{Panic, panic_in, places_of_panic, service_fault_behind, stall_in};
+use crate::recording::cleared_vote::cleared_vote;
+use crate::recording::facts::{
+    Panic, nearest_callers, panic_in, places_of_panic, service_fault_behind, stall_in,
+};
 use crate::recording::harm::is_harmless;
 use crate::recording::raftstore::{RaftstoreFinding, RaftstoreRule, raftstore_findings};
 use crate::recording::source::{Quote, quotes_of};
 use crate::recording::stall::Diagnosis;
 use crate::recording::wrong_message::{MessageRule, WrongMessage};
-use crate::recording::{Finding, Recording, Symptom};
+use crate::recording::{Action, Finding, Recording, Symptom};
 use crate::scenario::wording::TextStyle;
 
 const STYLE: TextStyle = TextStyle::English;
-/// So many lines of a stack tell two panics apart. Outer ones only say how the same
-/// faulty caller was reached.
-const FRAMES_COMPARED: usize = 3;
+/// With these words, TinyKV's child says that `Advance` does not end the work of a `Ready`.
+const ENDLESS_READY: &str = "HasReady stays true";
 /// Causes are listed in a line each, and a test's message may be a dump of many entries.
 const MESSAGE_CHARS_MAX: usize = 300;
 
@@ -90,8 +92,9 @@ pub struct Cause {
     pub line: String,
     /// The source line that did it.
     pub quote: Option<Quote>,
-    /// True for a deadlock in which a thread waits for a lock that it holds itself.
-    pub is_self_deadlock: bool,
+    /// True if no way to start the Raft excuses it: a thread waits for a lock that it holds itself,
+    /// or `Advance` leaves work behind.
+    pub holds_with_any_start: bool,
     /// The violation of its finding, or the one that a wrong message risks.
     pub(super) symptom: Option<Symptom>,
     /// The number of the event in which that showed.
@@ -105,7 +108,13 @@ impl Cause {
         if let Some(Defect::Child(error)) = &run.defect
             && !(matches!(error, ChildError::Panic { .. }) && panic_in(&run.recording).is_some())
         {
-            causes.push(Self::of_child(error));
+            let has_campaigned = || {
+                run.recording.events().iter().any(|it| matches!(it.action, Action::Timeout { .. }))
+            };
+            let is_endless =
+                matches!(error, ChildError::Reported(it) if it.starts_with(ENDLESS_READY));
+            let holds_with_any_start = is_endless && has_campaigned();
+            causes.push(Self { holds_with_any_start, ..Self::of_child(error) });
         }
         // No failed run may be left without a cause, or a search would pass.
         if let Some(Defect::Rule(symptom)) = run.defect.as_ref().filter(|_| causes.is_empty()) {
@@ -150,7 +159,7 @@ impl Cause {
             finding: None,
             line,
             quote: None,
-            is_self_deadlock: false,
+            holds_with_any_start: false,
             symptom: None,
             event: None,
         }
@@ -193,7 +202,8 @@ impl Cause {
     fn of_finding(recording: &Recording, position: usize, finding: &Finding) -> Self {
         let [earlier, later] = quotes_of(recording, finding);
         let function = later.as_ref().and_then(|quote| quote.functions.first().cloned());
-        let (headline, quote) = (recording.headline(finding, STYLE), later.or(earlier));
+        let cleared = cleared_vote(recording, finding).and_then(|it| it.quote);
+        let (headline, quote) = (recording.headline(finding, STYLE), cleared.or(later).or(earlier));
         Self {
             signature: match service_fault_behind(recording, finding) {
                 Some(fault) => Signature::Service(word_of(fault)),
@@ -201,7 +211,7 @@ impl Cause {
             },
             harm: Harm::of(recording, finding),
             finding: Some(position),
-            is_self_deadlock: false,
+            holds_with_any_start: false,
             symptom: Some(finding.symptom.as_violation()),
             event: Some(finding.moment().events),
             line: with_place(&headline, quote.as_ref()),
@@ -226,7 +236,7 @@ impl Cause {
         let headline = explanation.map_or_else(|| stall.headline(STYLE), |it| it.headline);
         let quote = row.main_quote(recording);
         let cause = Self {
-            is_self_deadlock: row.is_self_deadlock(recording),
+            holds_with_any_start: row.is_self_deadlock(recording),
             ..Self::at(Signature::Stall(diagnosis), Harm::NoProgress, &headline, quote)
         };
         Some(cause.traced_to(stall.wrong_message.as_ref(), recording))
@@ -237,7 +247,7 @@ impl Cause {
         let Some(quote) = quote else { return Some(Self::of_stack(error)) };
         // A lab's child ends its message with the places that the quote has, too.
         let message = first_line(error).split(" (at ").next().unwrap_or_default();
-        let signature = panic_at(places_of_panic(recording));
+        let signature = panic_at(&places_of_panic(recording));
         Some(Self::at(signature, Harm::Crash, message, Some(quote)))
     }
 
@@ -248,15 +258,19 @@ impl Cause {
         // A recorded panic has neither the line that started the goroutine nor the course's network.
         let stack = text.split("created by ").next().unwrap_or(text);
         let places = go_test::own_lines(stack).filter(|place| !place.contains("labrpc/"));
-        let places: Vec<String> =
-            places.take(FRAMES_COMPARED).map(|place| place.trim().into()).collect();
+        let with_function = |place: &str| {
+            let function = frame_at(place, stack).and_then(|mut it| it.functions.pop());
+            format!("{place} {}", function.unwrap_or_default()).into()
+        };
+        let frames = nearest_callers(&Vec::from_iter(places.map(with_function)));
+        let places = Vec::from_iter(frames.iter().filter_map(|it| Some(it.rsplit_once(' ')?.0)));
         if places.is_empty() {
             let words = message.replace(|it: char| it.is_ascii_digit(), "");
             return Self::new(Signature::Panic(vec![words]), Harm::Crash, message.into());
         }
         let line = format!("{message} ({})", places.join(", called from "));
         Self {
-            quote: frame_at(&places[0], stack),
+            quote: frame_at(places[0], stack),
             ..Self::new(panic_at(&places), Harm::Crash, line)
         }
     }
@@ -305,7 +319,7 @@ impl Cause {
 fn panic_at(places: &[impl AsRef<str>]) -> Signature {
     // Many tests reach the same faulty line.
     let callers = places.iter().skip(1).take_while(|place| !place.as_ref().contains("_test.go:"));
-    let places = places.first().into_iter().chain(callers).take(FRAMES_COMPARED);
+    let places = places.first().into_iter().chain(callers);
     let lines = places.filter_map(|place| place.as_ref().split(' ').next()?.rsplit('/').next());
     Signature::Panic(lines.map(String::from).collect())
 }

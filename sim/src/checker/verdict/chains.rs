@@ -39,6 +39,10 @@ impl Cause {
                 symptom.is_some_and(|it| later.follows_symptom(it))
                     || rule.is_some_and(|it| it.leads_to(later))
             }
+            // The second `Done` of a callback may wait for ever.
+            _ if rule == Some(AnsweredTwice) && later.is_explained() => {
+                self.quote.is_some() && self.quote == later.quote
+            }
             _ if later.is_explained() => can_stall,
             // A tester sees what is committed and what clients get, but no vote.
             _ => {

@@ -52,7 +52,10 @@ pub(super) struct Tracker {
     pub(super) search: (Command, String),
     has_leader_in_scenarios: bool,
     has_candidate_in_scenarios: bool,
-    has_leader_in_tests: bool,
+    /// True if a cause of a scenario explains by itself why that had no leader.
+    has_explained_scenario: bool,
+    /// A test that fails may have elected its leader by luck.
+    has_leader_in_passed_test: bool,
     /// False if only unit tests run.
     pub(super) has_cluster_tests: bool,
     /// What runs now and what follows, and when its share of `--time` ends.
@@ -97,9 +100,12 @@ impl Listener for Tracker {
 
     fn hear(&mut self, outcome: Outcome) {
         let (command, package) = self.search.clone();
-        match command {
-            Command::Peers => self.has_leader_in_scenarios |= outcome.has_leader,
-            Command::Stress | Command::Race => self.has_leader_in_tests |= outcome.has_leader,
+        let Observation { causes, is_complete, .. } = &outcome.observation;
+        if command == Command::Peers {
+            self.has_leader_in_scenarios |= outcome.has_leader;
+            self.has_explained_scenario |= causes.iter().any(|it| it.holds_with_any_start);
+        } else {
+            self.has_leader_in_passed_test |= outcome.has_leader && *is_complete;
         }
         self.has_candidate_in_scenarios |= outcome.has_candidate;
         let (phase, end) = &self.phase;
@@ -151,7 +157,8 @@ impl Tracker {
             search: (Command::Peers, String::new()),
             has_leader_in_scenarios: false,
             has_candidate_in_scenarios: false,
-            has_leader_in_tests: false,
+            has_explained_scenario: false,
+            has_leader_in_passed_test: false,
             has_cluster_tests: true,
             phase: (String::new(), None),
             remembers: true,
@@ -209,10 +216,11 @@ impl Tracker {
         self.named(cause).is_none() && (self.is_started() || self.holds_with_any_start(cause))
     }
 
-    /// Returns true once the scenarios get as far as the tests can show that the Raft gets.
+    /// Returns true once the scenarios get as far as the tests can show that the Raft gets, or
+    /// show why they do not.
     fn is_started(&self) -> bool {
         match self.has_cluster_tests {
-            true => self.has_leader_in_scenarios,
+            true => self.has_leader_in_scenarios || self.has_explained_scenario,
             // Unit tests bypass `RawNode`. If they pass, a new peer can campaign, and no more is known.
             false => self.has_candidate_in_scenarios || self.failed_unit_tests().next().is_some(),
         }
@@ -222,7 +230,7 @@ impl Tracker {
     pub(super) fn is_started_wrongly(&self) -> bool {
         let has_run = |command| self.runs.iter().any(|it| it.command == command);
         let works_in_tests = if self.has_cluster_tests {
-            self.has_leader_in_tests
+            self.has_leader_in_passed_test
         } else {
             has_run(Command::Stress)
         };
@@ -250,7 +258,7 @@ impl Tracker {
 
     /// Returns true if a wrong start of the Raft cannot be the reason for the cause.
     pub(super) fn holds_with_any_start(&self, cause: &Cause) -> bool {
-        cause.is_self_deadlock
+        cause.holds_with_any_start
             || self.is_found_by(Command::Stress, cause)
             || self.is_found_by(Command::Race, cause)
     }

@@ -2,7 +2,7 @@
 //!
 //! Each fact has `is` (a word of [`AssertionFactKind`]), `text`, and optionally `asserted` and `source`.
 
-use super::{Result, choice, flag, list, number, optional, required, source, text};
+use super::{PLACES_MAX, Result, choice, flag, list, number, optional, required, source, text};
 use crate::input::json::Node;
 use crate::recording::Source;
 use crate::recording::assertion::{Assertion, AssertionFact, AssertionFactKind};
@@ -23,6 +23,6 @@ fn fact(node: &Node<'_>) -> Result<AssertionFact<Source>> {
         kind: AssertionFactKind::ALL[choice(node, "is", AssertionFactKind::WORDS)?],
         text: required(node, "text", text)?,
         is_asserted: optional(node, "asserted", flag)? == Some(true),
-        places: node.get("source").and_then(source).unwrap_or_default(),
+        places: node.get("source").and_then(|it| source(it, PLACES_MAX)).unwrap_or_default(),
     })
 }

@@ -50,6 +50,8 @@ const ACTIONS: &[&str] = &[
 ];
 /// A source names at most this many places.
 const PLACES_MAX: usize = 4;
+/// That of a panic may have a recursion before the callers that matter.
+const PLACES_OF_PANIC_MAX: usize = 64;
 
 /// Reads a recording line by line, so that a page can pause in between.
 #[derive(Debug, Default)]
@@ -229,8 +231,10 @@ impl Header {
 impl Event {
     /// Reads a line without its time. The caller reads `at`.
     pub(crate) fn read(node: &Node<'_>) -> Result<Self> {
-        let source = node.get("source").and_then(source);
-        Ok(Self { at_us: 0, action: Action::read(node)?, source })
+        let action = Action::read(node)?;
+        let is_panic = matches!(action, Action::Crash { error: Some(_), .. });
+        let count = if is_panic { PLACES_OF_PANIC_MAX } else { PLACES_MAX };
+        Ok(Self { at_us: 0, action, source: node.get("source").and_then(|it| source(it, count)) })
     }
 }
 
@@ -246,9 +250,9 @@ fn note(node: &Node<'_>) -> Result<Note> {
 }
 
 /// A recording of 0.2.0 may have anything in this field, so another form is no damage.
-fn source(node: &Node<'_>) -> Option<Source> {
+fn source(node: &Node<'_>, count: usize) -> Option<Source> {
     let places = match &node.value {
-        Value::List(places) => &places[..places.len().min(PLACES_MAX)],
+        Value::List(places) => &places[..places.len().min(count)],
         _ => std::slice::from_ref(node),
     };
     places.iter().map(|place| Some(place.text()?.into())).collect()

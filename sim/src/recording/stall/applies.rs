@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::blocked_store::{OpenCall, first_open_call};
 use super::window::Window;
 use super::{Diagnosis, StallRow};
 use crate::recording::course::Course;
@@ -12,7 +13,7 @@ pub(super) fn row(window: &Window<'_>) -> StallRow {
     let of_peers = |find: fn(&Window<'_>, u64) -> Option<StallRow>| {
         window.peers.iter().find_map(|peer| find(window, *peer))
     };
-    let trouble = of_peers(deadlock).or_else(|| {
+    let trouble = blocked_store(window).or_else(|| of_peers(deadlock)).or_else(|| {
         (window.is_long() && !window.recording.header.elections_only).then_some(())?;
         of_peers(not_applied).or_else(|| not_committed(window)).or_else(|| of_peers(not_learned))
     });
@@ -41,6 +42,12 @@ fn life_of<'a>(window: &Window<'a>, peer: u64) -> Vec<(usize, &'a Action)> {
     life
 }
 
+/// The store need not be among the window's peers: the tester cannot even stop it.
+fn blocked_store(window: &Window<'_>) -> Option<StallRow> {
+    let OpenCall { line, store, function } = first_open_call(window.recording)?;
+    Some(window.row(Diagnosis::StoreBlocked { store, function }, &[line], &[line]))
+}
+
 /// A peer is in a deadlock if it has neither changed nor answered since its threads got stuck.
 fn deadlock(window: &Window<'_>, peer: u64) -> Option<StallRow> {
     let is_alive = |action: &Action| match action {
@@ -49,7 +56,8 @@ fn deadlock(window: &Window<'_>, peer: u64) -> Option<StallRow> {
     };
     let life = life_of(window, peer);
     let silent = life.iter().rev().take_while(|(_, action)| !is_alive(action));
-    let blocked = silent.filter(|(_, action)| matches!(action, Action::Blocked { how, .. } if *how != Blockage::ServiceWaits));
+    let blocked = silent
+        .filter(|(_, action)| matches!(action, Action::Blocked { how, .. } if how.is_about_lock()));
     let mut lines: Vec<usize> = blocked.map(|(line, _)| *line).collect();
     lines.reverse();
     let main_line = lines.iter().copied().find(|line| {

@@ -8,6 +8,7 @@
 
 mod appends;
 mod applies;
+mod blocked_store;
 mod leaders;
 mod window;
 
@@ -116,6 +117,7 @@ pub enum Diagnosis {
     CommitNotLearned { follower: u64, index: u64 },
     NotApplied { peer: u64, index: u64, last_us: Option<u64> },
     Deadlock { peer: u64 },
+    StoreBlocked { store: u64, function: &'static str },
 }
 
 /// A request that a leader sends again and again.
@@ -202,12 +204,12 @@ impl StallRow {
         self.quoted(recording).into_iter().map(|(_, quote)| quote).collect()
     }
 
-    /// The higher the rank, the more the row explains. A deadlock explains all other trouble.
+    /// The higher the rank, the more the row explains. A blocked thread explains all other trouble.
     /// Commands may be missing only because no leader took them.
     fn rank(&self) -> Option<(u8, usize)> {
         let class = match self.diagnosis {
             _ if self.diagnosis.status() != RowStatus::Trouble => return None,
-            Diagnosis::Deadlock { .. } => 2,
+            Diagnosis::Deadlock { .. } | Diagnosis::StoreBlocked { .. } => 2,
             Diagnosis::NoCommands => 0,
             _ => 1,
         };

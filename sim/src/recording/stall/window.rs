@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use raft_core::StateRole;
 
+use super::blocked_store::first_open_call;
 use super::{Diagnosis, StallRow};
 use crate::go_test::may_be_stall;
 use crate::invariants::Evidence;
@@ -203,7 +204,9 @@ fn bounds(recording: &Recording) -> Option<(Range<usize>, Vec<u64>)> {
     let (passed, text) = recording.test_result()?;
     // A plain log shows too little to explain a stall: what it lacks may just not be printed.
     let shows_too_little = recording.header.steps || recording.header.understood.is_some();
-    let has_other_reason = recording.first_panic.is_some() || recording.header.fails_elsewhere;
+    // A blocked store stops all its regions, whichever the tester has waited for.
+    let fails_elsewhere = recording.header.fails_elsewhere && first_open_call(recording).is_none();
+    let has_other_reason = recording.first_panic.is_some() || fails_elsewhere;
     if passed || !may_be_stall(text) || shows_too_little || has_other_reason {
         return None;
     }

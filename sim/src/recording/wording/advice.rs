@@ -3,6 +3,7 @@
 
 use super::stages;
 use crate::invariants::Evidence;
+use crate::recording::cleared_vote::cleared_vote;
 use crate::recording::clients::Fault;
 use crate::recording::course::Course;
 use crate::recording::raftstore::RaftstoreRule;
@@ -73,6 +74,7 @@ fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> S
     }
     let course = recording.course();
     let symptom = match finding.symptom {
+        symptom if cleared_vote(recording, finding).is_some() => symptom,
         TwoVotes | OwnVoteGivenAway if restarts_between(recording, finding) => VoteLost,
         symptom => symptom,
     };

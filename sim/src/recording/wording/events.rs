@@ -148,6 +148,20 @@ impl Blockage {
                 "The service on peer {peer} has stopped reading entries",
                 "节点 {peer} 的服务不再读取条目"
             ),
+            Self::InHandleRaftReady | Self::InHandleMsg | Self::InProposeRaftCommand => {
+                say!(
+                    style,
+                    "The worker of store {peer} is waiting",
+                    "store {peer} 的 worker 在等待"
+                )
+            }
+            Self::Returned => {
+                say!(
+                    style,
+                    "The worker of store {peer} continues",
+                    "store {peer} 的 worker 继续运行"
+                )
+            }
             Self::WaitsForLock => {
                 say!(
                     style,

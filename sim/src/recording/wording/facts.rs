@@ -1,7 +1,9 @@
 //! The facts of a finding as the terminal lists them: in the order of time, each with its line.
 
+use crate::recording::cleared_vote::cleared_vote;
 use crate::recording::source::{Quote, quotes_of};
 use crate::recording::{Finding, Recording};
+use crate::scenario::moment::Moment;
 use crate::scenario::wording::TextStyle;
 
 /// Something that a peer was recorded to do.
@@ -22,24 +24,27 @@ impl QuotedFact {
     }
 }
 
-/// The two facts of a finding, and the wrong message that came before it.
+/// The two facts of a finding, with the wrong message and the cleared vote that came before it.
 pub fn quoted_facts(recording: &Recording, finding: &Finding) -> Vec<QuotedFact> {
+    let style = TextStyle::English;
     let own = finding.sightings.iter().zip(finding.violation.evidence.iter());
-    let own = own.zip(quotes_of(recording, finding)).map(|((seen, fact), quote)| QuotedFact {
-        at_us: seen.moment.at_us,
-        text: fact.in_english(recording),
-        quote,
-    });
-    let mut facts = Vec::from_iter(own);
-    if let Some(message) = finding.message_before() {
-        let headline = message.headline(recording, TextStyle::English);
+    let own = own.zip(quotes_of(recording, finding));
+    let mut facts = Vec::from_iter(
+        own.map(|((seen, fact), quote)| (seen.moment, fact.in_english(recording), quote)),
+    );
+    let message = finding
+        .message_before()
+        .map(|it| (it.moment, it.headline(recording, style), it.quote(recording)));
+    let cleared = cleared_vote(recording, finding)
+        .map(|it| (it.moment, it.headline(recording, style), it.quote));
+    for (moment, headline, quote) in message.into_iter().chain(cleared) {
         let mut text = headline.trim_end_matches('.').to_owned();
         text.get_mut(..1).into_iter().for_each(str::make_ascii_lowercase);
-        let earlier = finding.sightings.iter().filter(|seen| seen.moment < message.moment).count();
-        let (at_us, quote) = (message.moment.at_us, message.quote(recording));
-        facts.insert(earlier, QuotedFact { at_us, text, quote });
+        let earlier = facts.iter().filter(|(other, ..)| *other < moment).count();
+        facts.insert(earlier, (moment, text, quote));
     }
-    facts
+    let fact = |(Moment { at_us, .. }, text, quote)| QuotedFact { at_us, text, quote };
+    facts.into_iter().map(fact).collect()
 }
 
 /// Adds a short place. It has one caller, because the line is often in a helper such as `send`.

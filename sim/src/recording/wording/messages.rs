@@ -2,6 +2,7 @@
 
 use super::advice::in_names_of;
 use super::stages;
+use crate::recording::cleared_vote::ClearedVote;
 use crate::recording::peer_name::{Notation, PeerName};
 use crate::recording::wrong_message::{MessageRule, WrongMessage};
 use crate::recording::{MessageType, Recording};
@@ -48,6 +49,21 @@ impl WrongMessage {
             "第一条出错的消息（{place}）。{headline}请检查{advice}"
         )
     }
+}
+
+impl ClearedVote {
+    /// What the peer did, in one sentence.
+    pub fn headline(&self, recording: &Recording, style: TextStyle) -> String {
+        clears_vote(PeerName::of(recording, self.id), self.term, style)
+    }
+}
+
+fn clears_vote(peer: PeerName, term: u64, style: TextStyle) -> String {
+    say!(
+        style,
+        "Peer {peer} clears its vote, although it is still in term {term}.",
+        "节点 {peer} 仍在任期 {term}，却清空了自己的投票。"
+    )
 }
 
 impl MessageType {
@@ -180,11 +196,7 @@ fn headline(
             "Peer {peer} requests votes in term {told}, but has not voted for itself.",
             "节点 {peer} 在任期 {told} 拉票，却没有给自己投票。"
         ),
-        VoteCleared => say!(
-            style,
-            "Peer {peer} clears its vote, although it is still in term {told}.",
-            "节点 {peer} 仍在任期 {told}，却清空了自己的投票。"
-        ),
+        VoteCleared => clears_vote(peer, told, style),
         CandidateStays => say!(
             style,
             "Peer {peer} receives {rpc} from the leader of its term ({told}), but remains a \

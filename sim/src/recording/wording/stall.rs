@@ -47,6 +47,9 @@ impl Stall {
                 say!(style, "peer {peer} stopped applying entries", "节点 {peer} 不再应用条目")
             }
             Deadlock { peer } => say!(style, "peer {peer} is deadlocked", "节点 {peer} 死锁了"),
+            StoreBlocked { store, .. } => {
+                say!(style, "store {store} is blocked", "store {store} 被阻塞了")
+            }
             _ => say!(style, "no leader was elected", "没有选出领导者"),
         };
         match self.has_violation {
@@ -172,6 +175,9 @@ impl Stall {
                 say!(style, "Peer {peer} applied nothing", "节点 {peer} 没有应用任何条目")
             }
             Deadlock { peer } => say!(style, "Peer {peer} is deadlocked", "节点 {peer} 死锁了"),
+            StoreBlocked { store, .. } => {
+                say!(style, "Store {store} is blocked", "store {store} 被阻塞了")
+            }
         }
     }
 }
@@ -689,6 +695,23 @@ fn of_entries(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
                 style,
                 "the function that acquired the lock. It must unlock on every path, and before it sends on applyCh or another channel, makes an RPC, or locks again. The service calls Snapshot between reads from applyCh.",
                 "取得锁的那个函数。每条路径都必须解锁；向 applyCh 或其他通道发送、发起调用或再次加锁之前，也必须先解锁。服务会在两次读取 applyCh 之间调用 Snapshot。"
+            ),
+        ],
+        StoreBlocked { store, function } => [
+            say!(
+                style,
+                "Store {store} has not returned from {function}.",
+                "store {store} 一直没有从 {function} 返回。"
+            ),
+            say!(
+                style,
+                "One worker runs all peers of a store, so none of them ticks or handles a message.",
+                "一个 store 的所有节点都由同一个 worker 运行，所以它们都不再 tick，也不再处理消息。"
+            ),
+            say!(
+                style,
+                "what that line waits for. A worker only handles a task that is sent as a pointer, such as &runner.RegionTaskApply. Unlock storeMeta on every path and before destroyPeer, and call each callback's Done only once.",
+                "这一行在等待什么。worker 只处理以指针形式发送的任务，例如 &runner.RegionTaskApply。每条路径上以及调用 destroyPeer 之前都要解锁 storeMeta，每个回调的 Done 只能调用一次。"
             ),
         ],
         _ => return None,

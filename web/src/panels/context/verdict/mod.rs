@@ -12,9 +12,9 @@ use std::sync::Arc;
 use raft_core::{EntryId, StateRole};
 use raft_sim::internal::verdict::Verdict::{Fail, Inconclusive, Pass};
 use raft_sim::internal::{
-    Panic, PeerName, advice_on, blame_for, caution_on, failed_assertion, is_about_clients,
-    is_about_stall, is_saved_for_panic, main_finding, panic_in, quotes_of, raftstore_findings,
-    stage_of, stall_in, verdict,
+    Panic, PeerName, advice_on, blame_for, caution_on, cleared_vote, failed_assertion,
+    is_about_clients, is_about_stall, is_saved_for_panic, main_finding, panic_in, quotes_of,
+    raftstore_findings, stage_of, stall_in, verdict,
 };
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
@@ -154,6 +154,10 @@ fn broken(
                 }
             </header>
             <div class="sightings">{ for facts.zip(quotes_of(recording, finding)).map(fact) }</div>
+            if let Some(cleared) = cleared_vote(recording, finding) {
+                <p class="advice">{ cleared.headline(recording, lang.into()) }</p>
+                { cleared.quote.map(|line| quote(&line, None, lang)) }
+            }
             if let Some(note) = recording.note_before(finding.moment().events) {
                 <p class="advice"><b>{ lang.latest_note() }</b>{ shortened(note, OUTPUT_MAX) }</p>
             }
@@ -335,6 +339,10 @@ fn report(recording: &Recording, lang: Lang) -> String {
         for ((seen, fact), line) in facts.zip(quotes_of(recording, finding)) {
             let line = line.map(|line| format!(" ({})", quote::as_text(&line))).unwrap_or_default();
             text += &format!("- {}: {fact}{line}\n", recording.time(seen.moment.at_us, style));
+        }
+        if let Some(cleared) = cleared_vote(recording, finding) {
+            let line = cleared.quote.as_ref().map(quote::as_text).unwrap_or_default();
+            text += &format!("\n{} {line}\n", cleared.headline(recording, style));
         }
         text += &format!("\n{}{}\n", lang.where_to_look(), advice_on(recording, finding, style));
         text.extend(blame_for(recording, finding, style).map(|blame| format!("\n{blame}\n")));
