@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use raft_sim::internal::{all_scenarios, is_only_for_tasks};
 use serde_json::{Value, json};
 
 use crate::copy::{copy_lab, replace_once, reshape_for};
@@ -50,6 +51,13 @@ pub(super) fn assert_last_screen_fits(text: &str) -> &str {
     screen
 }
 
+/// A report of any length is narrow, and is not repeated in a shorter form.
+#[track_caller]
+pub(super) fn assert_is_printed_once(text: &str) {
+    let is_narrow = text.lines().all(|it| it.chars().count() <= 80);
+    assert!(is_narrow && !text.contains("in full above"), "{text}");
+}
+
 #[test]
 fn the_name_of_a_folder_stays_text_in_a_spreadsheet() {
     let text = Folder::new().run("check =1+1 a,\"b\nc d;@e", 3);
@@ -63,6 +71,18 @@ fn wrong_options_are_refused_before_any_row() {
         ["check a b --tests missing", "check a b --open", "check --run (", "check --count 0"]
     {
         assert_eq!(Folder::new().run(line, 2), "");
+    }
+}
+
+#[test]
+fn the_scenarios_of_a_task_are_neither_listed_nor_run_for_a_lab() {
+    let (folder, only_for_tasks) =
+        (lab(&[]), Vec::from_iter(all_scenarios().filter(|it| is_only_for_tasks(it))));
+    let help = folder.run("help peers", 0);
+    assert!(help.contains("refused-rival") && !only_for_tasks.is_empty());
+    for it in only_for_tasks {
+        assert!(!help.contains(&format!(" {}:", it.name)), "{help}");
+        folder.run(&format!("peers src/raft --scenario {}", it.name), 2);
     }
 }
 
@@ -202,6 +222,37 @@ mod with_go {
             assert_last_screen_fits(&text).split_once("Other causes").unwrap();
         assert_has(explained, &["stall/not-applied", "fails TestBasicAgree3B"]);
         assert_has(others, &["race/", "raft-sim open recordings/stall."]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_cause_that_fails_a_test_is_explained_before_a_worse_one() {
+        let votes_twice = ("election.go", "rf.votedFor == nobody ||", "rf.role == Follower ||");
+        let stops_at_three = (
+            "raft.go",
+            "rf.applyCh <- message",
+            "if message.Command != 103 { rf.applyCh <- message }",
+        );
+        let text = lab(&[votes_twice, stops_at_three])
+            .run("check src/raft --run two-candidates|BasicAgree --count 3", 1);
+        let (explained, others) = text.rsplit_once("Other causes").unwrap();
+        let shown = explained.rsplit_once("stall/not-applied").unwrap().1;
+        assert_has(shown, &["Where to look", "fails TestBasicAgree3B"]);
+        assert_has(others, &["two-votes", "raft-sim open recordings/stall."]);
+        assert_is_printed_once(&text);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_second_vote_quotes_the_line_that_has_cleared_the_first() {
+        let clears = "rf.votedFor = nobody // clears";
+        for (file, next) in
+            [("replication.go", "\trf.role = Follower"), ("election.go", "\tfree :=")]
+        {
+            let folder = lab(&[]);
+            replace_once(&folder.file("src/raft").join(file), next, &format!("{clears}\n{next}"));
+            assert_has(&folder.run("check src/raft --run vote|candidate --count 3", 1), &[clears]);
+        }
     }
 
     #[test]

@@ -12,6 +12,7 @@ mod one_verdict;
 mod pairs;
 mod places;
 mod released;
+mod taught;
 mod tinykv;
 mod unfinished;
 mod unit_tests;
@@ -108,5 +109,5 @@ fn assert_check_quotes_as_play_does(folder: &Path, raft: &str, scenario: &str) {
     for code in played.lines().filter_map(|line| line.trim().strip_prefix("| ")) {
         assert!(unspaced(&text).contains(&unspaced(code)), "{code:?} is missing in:\n{text}");
     }
-    check::assert_last_screen_fits(&text);
+    check::assert_is_printed_once(&text);
 }

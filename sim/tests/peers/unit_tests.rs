@@ -120,6 +120,21 @@ mod with_go {
     }
 
     #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_test_that_loops_only_with_the_recorder_is_stopped() {
+        let folder = lab(&[]);
+        let test = r#"package raft
+            import ("os"; "testing")
+            func TestFlaky2AA(t *testing.T) {
+                for os.Getenv("RAFT_SIM_UNRECORDED") == "" {}
+                t.Error("got 1, want 2")
+            }"#;
+        fs::write(folder.file("raft/flaky_test.go"), test).unwrap();
+        let result = folder.result("check raft --run Flaky --count 1", 1);
+        assert_eq!(statuses(&result), [("test/TestFlaky2AA", "new")]);
+    }
+
+    #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn a_panic_and_an_endless_loop_show_the_students_functions() {
         let panics = (COMMITS_TOO_FAR.0, COMMITS_TOO_FAR.1, "m.Entries[0].Index)");

@@ -264,6 +264,50 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_blocked_store_is_one_cause_with_the_line_that_waits() {
+        let waits = "{ <-make(chan int) } // waits";
+        for (file, next, condition, function) in [
+            (APPLY, "batch.SetCF(request.Put", "d.Region().Id == 20", "HandleRaftReady"),
+            (HANDLER, "\tisOfRemoved :=", "own.Id == 20", "HandleMsg"),
+            (HANDLER, "\tdata, _ := msg", "d.IsLeader()", "HandleMsg"),
+        ] {
+            let student = Student::with_raftstore(None, None);
+            student.replace(file, next, &format!("if {condition} {waits}\n{next}"));
+            let text = student.run("stress", "-run Split3B --seeds 0..3 --json", 1);
+            let causes = last_line(&text)["causes"].take();
+            assert_eq!(causes.as_array().unwrap().len(), 1, "{causes}");
+            assert_has(&causes.to_string(), &[waits, &format!("not returned from {function}")]);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_store_that_continues_is_not_blamed() {
+        let student = Student::with_raftstore(None, None);
+        let pause = "if d.Meta.StoreId == 3 && !hasPaused { hasPaused = true; time.Sleep(2 * time.Second) }";
+        student.replace(HANDLER, "\tready :=", &format!("{pause}\nready :="));
+        student.replace(
+            HANDLER,
+            "type proposal struct",
+            "var hasPaused bool\ntype proposal struct",
+        );
+        student.run("stress", "-run Restart2B --seed 1", 0);
+        let drops = "if msg.Message.MsgType == pb.MessageType_MsgAppend && own.Id == 20 { return }";
+        student.replace(HANDLER, "\tisOfRemoved :=", &format!("{drops}\n\tisOfRemoved :="));
+        assert!(!student.run("stress", "-run Split3B --seed 1", 1).contains("is blocked"));
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn check_blames_an_advance_that_keeps_the_messages_and_not_itself() {
+        let student = Student::with_raftstore(None, None);
+        student.replace("rawnode.go", "rn.Raft.msgs = nil", "");
+        let text = student.run("check", "--run quiet|Restart2B --count 1", 1);
+        assert_has(&text, &["HasReady stays true", "rawnode.go:"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_panic_is_shown_in_its_region_with_its_line() {
         let student = Student::with_raftstore(None, None);
         let put = "case request.Put != nil:";

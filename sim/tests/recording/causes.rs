@@ -115,6 +115,19 @@ fn panics_are_told_apart_by_their_callers_and_never_hidden() {
 }
 
 #[test]
+fn the_depth_of_a_recursion_does_not_tell_panics_apart() {
+    let at_depth = |depth: usize, caller: u32| {
+        let recursion = r",'a.go:5\u0020send'".repeat(depth);
+        format!(
+            r"2 crash error='boom' source=['a.go:1\u0020entry','a.go:4\u0020send'{recursion},'a.go:{caller}']"
+        )
+    };
+    let panics = [at_depth(0, 7), at_depth(1, 7), at_depth(9, 7), at_depth(9, 8)];
+    let runs = panics.each_ref().map(|it| [it.as_str()]);
+    assert_eq!(listed(&runs.each_ref().map(|it| &it[..])), [(Harm::Crash, 3), (Harm::Crash, 1)]);
+}
+
+#[test]
 fn an_explained_failure_of_a_test_comes_before_a_worse_and_more_frequent_message() {
     let bare = (&[][..], Some("get wrong value"));
     let names = |failure| {

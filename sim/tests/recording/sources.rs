@@ -1,7 +1,7 @@
 //! A finding quotes the user's lines, and its advice fits the peer's role and the course.
 
 use raft_sim::TextStyle::English;
-use raft_sim::internal::{add_quotes, advice_on, quotes_of};
+use raft_sim::internal::{add_quotes, advice_on, quoted_facts, quotes_of};
 use raft_sim::recording::{Recording, Symptom};
 
 use crate::recording::{HEALTHY, made_by, recorded};
@@ -63,4 +63,19 @@ fn a_majority_is_one_of_the_members() {
     let findings =
         |voters| recorded(&format!("{HEALTHY}{}", script.replace('?', voters))).findings().len();
     assert_eq!((findings("[0]"), findings("[0,1]")), (0, 1));
+}
+
+#[test]
+fn a_second_vote_quotes_the_line_that_has_cleared_the_first_unless_a_restart_has() {
+    let is_quoted = |between: &str| {
+        let recording = recorded(&format!(
+            "{HEALTHY}{between}
+             1 state vote=-1 source='a.go:2'
+             1 state vote=2; send id=9 to=2 type='vote_response' term=1 reject=false"
+        ));
+        let facts = quoted_facts(&recording, &recording.findings()[0]);
+        facts.into_iter().filter_map(|fact| fact.quote).any(|quote| quote.number == 2)
+    };
+    assert!(is_quoted(""));
+    assert!(!is_quoted("1 crash \n 1 start; state term=1"));
 }

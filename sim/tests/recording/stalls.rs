@@ -267,3 +267,19 @@ fn a_raft_that_only_elects_is_accused_only_of_its_elections() {
     assert!(both.missing_for(Symptom::CommittedEntryCut.invariant()).is_some());
     assert_eq!(Recording::read(&both.to_string()).unwrap().findings(), both.findings());
 }
+
+#[test]
+fn the_first_store_that_is_still_blocked_explains_the_stall() {
+    let blocked = "2 blocked how='in_handle_msg' source='a.go:1' \
+        | 1 blocked how='in_handle_raft_ready' source='a.go:2'";
+    let first = run(&format!("{WITHOUT_PEER_2}{blocked}"), "", false);
+    assert_eq!(diagnosis(&first, &["HandleMsg"]), StoreBlocked { store: 2, function: "HandleMsg" });
+    let blocked = format!("{WITHOUT_PEER_2}{blocked} | 2 blocked how='returned'");
+    let second = run(&blocked, "", false);
+    assert!(matches!(diagnosis(&second, &[]), StoreBlocked { store: 1, .. }));
+    let stall = stall_in(&second).unwrap();
+    assert_eq!(stall.rows[stall.chosen].main_quote(&second).unwrap().number, 2);
+    let none = run(&format!("{blocked} | 1 blocked how='returned'"), "", false);
+    assert!(!matches!(diagnosis(&none, &[]), StoreBlocked { .. }));
+    assert_eq!(stall_in(&run(&blocked, "", true)), None);
+}

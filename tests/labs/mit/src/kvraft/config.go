@@ -21,15 +21,21 @@ type config struct {
 func make_config() *config {
 	cfg := &config{net: labrpc.MakeNetwork()}
 	for i := 0; i < servers; i++ {
-		kv := StartKVServer(cfg.ends(fmt.Sprint(i)), i, raft.MakePersister(), -1)
-		server := labrpc.MakeServer()
-		server.AddService(labrpc.MakeService(kv))
-		server.AddService(labrpc.MakeService(kv.rf))
-		cfg.net.AddServer(i, server)
-		cfg.kvservers = append(cfg.kvservers, kv)
+		cfg.start(raft.MakePersister(), -1)
 	}
 	cfg.ConnectAll()
 	return cfg
+}
+
+// start starts the next server.
+func (cfg *config) start(disk *raft.Persister, maxraftstate int) {
+	i := len(cfg.kvservers)
+	kv := StartKVServer(cfg.ends(fmt.Sprint(i)), i, disk, maxraftstate)
+	server := labrpc.MakeServer()
+	server.AddService(labrpc.MakeService(kv))
+	server.AddService(labrpc.MakeService(kv.rf))
+	cfg.net.AddServer(i, server)
+	cfg.kvservers = append(cfg.kvservers, kv)
 }
 
 func (cfg *config) cleanup() {

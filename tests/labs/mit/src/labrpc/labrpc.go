@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"6.5840/labgob"
@@ -14,6 +15,9 @@ import (
 
 // latency is the time that a request travels.
 const latency = time.Millisecond
+
+// longDelay is the time after which a call to an unreachable server fails, with LongDelays.
+const longDelay = 7 * time.Second
 
 type reqMsg struct {
 	endname  interface{}
@@ -58,6 +62,8 @@ type Network struct {
 	servers     map[interface{}]*Server
 	endCh       chan reqMsg
 	done        chan struct{}
+	count       atomic.Int32
+	longDelays  atomic.Bool
 }
 
 func MakeNetwork() *Network {
@@ -73,6 +79,10 @@ func MakeNetwork() *Network {
 }
 
 func (rn *Network) Cleanup() { close(rn.done) }
+
+func (rn *Network) GetTotalCount() int { return int(rn.count.Load()) }
+
+func (rn *Network) LongDelays(yes bool) { rn.longDelays.Store(yes) }
 
 func (rn *Network) MakeEnd(endname interface{}) *ClientEnd {
 	return &ClientEnd{endname: endname, ch: rn.endCh, done: rn.done}
@@ -124,7 +134,11 @@ func (rn *Network) reachable(endname interface{}) (server *Server) {
 func (rn *Network) processReq(req reqMsg) {
 	var answer replyMsg
 	server := rn.reachable(req.endname)
+	rn.count.Add(1)
 	time.Sleep(latency)
+	if server == nil && rn.longDelays.Load() {
+		time.Sleep(longDelay)
+	}
 	if server != nil && server == rn.reachable(req.endname) {
 		answer = server.dispatch(req)
 		// A server that has crashed meanwhile has not saved what it confirms.

@@ -1,0 +1,113 @@
+//! `check` finds each mistake of `tests/labs/taught.txt`, which has a block like this for each:
+//!
+//! ```text
+//! # What is wrong.
+//! LAB RUN CAUSE
+//! FILE: OLD => NEW
+//! ```
+//!
+//! `RUN` is a scenario or test of a default check, or `random` for its random runs. `CAUSE` is a
+//! part of a cause's name, or of its text after a random run.
+
+use crate::copy::{add_more_tests, add_raftstore, copy_lab, replace_once};
+use crate::peers::Folder;
+
+const TAUGHT: &str = include_str!("../../../tests/labs/taught.txt");
+
+struct Mistake {
+    what: &'static str,
+    lab: &'static str,
+    run: &'static str,
+    cause: &'static str,
+    edits: Vec<&'static str>,
+}
+
+fn mistakes() -> Vec<Mistake> {
+    let lines = Vec::from_iter(TAUGHT.lines().filter(|line| !line.is_empty()));
+    let mistake = |block: &[&'static str]| {
+        let [lab, run, cause] = Vec::from_iter(block[1].split(' ')).try_into().unwrap();
+        Mistake { what: block[0], lab, run, cause, edits: block[2..].into() }
+    };
+    lines.chunk_by(|_, next| !next.starts_with('#')).map(mistake).collect()
+}
+
+/// A copy of the lab with these edits, and the folder to check.
+fn planted(lab: &str, edits: &[&str]) -> (Folder, &'static str) {
+    let (course, checked) = match lab {
+        "mit" => ("mit", "src/raft"),
+        "kvraft" => ("mit", "src/kvraft"),
+        "tinykv" => ("tinykv", "raft"),
+        _ => ("tinykv", "."),
+    };
+    let folder = Folder::new();
+    let root = folder.0.path();
+    copy_lab(course, None, root);
+    add_more_tests(course, root);
+    if lab == "raftstore" {
+        add_raftstore(None, root);
+        add_more_tests(lab, root);
+    }
+    for edit in edits {
+        let edit = edit.replace("\\n", "\n").replace("\\t", "\t");
+        let (file, texts) = edit.split_once(": ").unwrap();
+        let (old, new) = texts.split_once(" => ").unwrap();
+        replace_once(&root.join(file), old, new);
+    }
+    (folder, checked)
+}
+
+#[test]
+fn each_taught_mistake_fits_its_lab() {
+    for Mistake { lab, edits, .. } in mistakes() {
+        planted(lab, &edits);
+    }
+}
+
+mod with_go {
+    use super::*;
+
+    fn causes(folder: &Folder, checked: &str, run: &str) -> Vec<String> {
+        // A test may need many seeds to pause a goroutine at the right place.
+        let count = if run.contains("Many") { 16 } else { 2 };
+        // `check` has no flag for the random runs alone.
+        let (command, list, key) = match run {
+            "random" => (format!("peers {checked} --seeds 0..200 --tries 0"), "failures", "cause"),
+            _ => (format!("check {checked} --run ^{run}$ --count {count}"), "causes", "name"),
+        };
+        let result = folder.result(&command, 1);
+        result[list].as_array().unwrap().iter().map(|it| it[key].to_string()).collect()
+    }
+
+    fn assert_check_finds_those_of(labs: &[&str]) {
+        for Mistake { what, lab, run, cause, edits } in mistakes() {
+            if labs.contains(&lab) {
+                println!("{lab} {what}");
+                let (folder, checked) = planted(lab, &edits);
+                let found = causes(&folder, checked, run);
+                assert!(found.iter().any(|it| it.contains(cause)), "{what} {found:?}");
+            }
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn check_finds_each_taught_mistake_of_6824() {
+        assert_check_finds_those_of(&["mit", "kvraft"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn check_finds_each_taught_mistake_of_tinykv() {
+        assert_check_finds_those_of(&["tinykv", "raftstore"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn the_correct_labs_pass_the_added_tests() {
+        let run = "FirstIndex|Count|Backup|LongDelays|Size|Speed|Installs|Randomized|Replaced|AfterElection";
+        for lab in ["mit", "kvraft", "raftstore"] {
+            let (folder, checked) = planted(lab, &[]);
+            folder.run(&format!("check {checked} --run {run} --count 3"), 0);
+        }
+    }
+}
