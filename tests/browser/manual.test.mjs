@@ -36,6 +36,7 @@ const QUESTIONS = [
   ["followers commit index", "library.html#a-followers-lag-and-commit-index"],
   ["node reapplies logs on every restart", "library.html#restarts"],
   ["homework", "puzzles.html"],
+  ["syntax error", "editor.html#syntax-errors"],
   ["I8", "invariants.html#i8"],
   ["porcup", "histories.html#jepsen-and-porcupine"],
   ["测试偶尔失败怎么复现", "stress.zh.html"],

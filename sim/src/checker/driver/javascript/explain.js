@@ -25,7 +25,7 @@ function misuseBehind(error, isCompiling) {
   if (!(error instanceof Error)) return new Misuse("exception", shown(error));
   const message = cut(String(error.message), 200);
   const line = run.lines[placesIn(error.stack)[0]?.line - 1] ?? "";
-  if (isCompiling) return /^\s*(import|export)\b/.test(line) ? new Misuse("module") : new Misuse("syntax", message);
+  if (isCompiling) return syntaxError(message, line);
   if (message === "interrupted") return new Misuse("endless");
   if (/^(out of memory|string too long)/.test(message)) return new Misuse("memory");
   if (/stack (size|overflow)/.test(message)) return new Misuse("recursion");
@@ -72,4 +72,17 @@ export function explain(error, isCompiling) {
   const place = placesIn(stack).find(({ line }) => line <= run.lines.length);
   const column = place && place.column - (place.line === 1 ? BEFORE_RUNNING.length : 0);
   return { mistake: { kind, text, line: place?.line, column: column && column > 0 ? column : undefined }, stack };
+}
+
+/** The punctuation of a Chinese input method that is not simply a wider form of an ASCII sign. */
+const CHINESE_SIGNS = new Map(Object.entries({ "。": ".", "、": ",", "【": "[", "】": "]", "“": '"', "”": '"', "‘": "'", "’": "'", "《": "<", "》": ">" }));
+const FULL_WIDTH_OFFSET = 0xfee0;
+
+/** @type {(message: string, line: string) => Misuse} */
+function syntaxError(message, line) {
+  if (/^\s*(import|export)\b/.test(line)) return new Misuse("module");
+  const code = line.replace(/(["'`])(?:\\.|(?!\1).)*\1|\/\*.*?(?:\*\/|$)|\/\/.*/g, "");
+  const sign = [...code].find((it) => CHINESE_SIGNS.has(it) || /[\uff01-\uff5e]/.test(it));
+  if (!sign) return new Misuse("syntax", message);
+  return new Misuse("full_width", sign, CHINESE_SIGNS.get(sign) ?? String.fromCharCode(sign.charCodeAt(0) - FULL_WIDTH_OFFSET));
 }

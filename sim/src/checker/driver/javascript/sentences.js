@@ -7,6 +7,10 @@ export const SENTENCES = {
     `Syntax error: ${reason}. A bracket or a comma may be missing here or on an earlier line.`,
     `JavaScript 无法读懂这里：${reason}。这里或前面可能少了括号或逗号。`,
   ],
+  full_width: (sign, ascii) => [
+    `Syntax error: this line has the full-width character ${sign}. Replace it by ${ascii}, and switch your input method to English punctuation.`,
+    `这一行有全角字符 ${sign}，JavaScript 无法读懂。请把它换成半角的 ${ascii}，并把输入法切换到英文标点。`,
+  ],
   module: () => [
     "Modules are not supported. Remove `import`, `export`, `require` and `module.exports`: the checks find `class Peer` by name.",
     "这里没有模块。请去掉 `import`、`export`、`require` 和 `module.exports`：检查会按名字找到 `class Peer`。",
