@@ -129,6 +129,7 @@ fn read(text: &str, choices: &[Choice]) -> Result<Parsed, ParseError> {
     let width = headers.first().map(|line| line.numbers().len());
     readings.extend(layout::number_unnamed(&mut peers, width)?);
     layout::name_by_headings(&mut peers, &mut others)?;
+    peers.iter().try_for_each(check_down_marks)?;
     readings.extend(split_digits(&mut peers));
     commands::check_starts(&peers)?;
     commands::read_column(&mut peers, &others);
@@ -147,6 +148,16 @@ fn read(text: &str, choices: &[Choice]) -> Result<Parsed, ParseError> {
     let peer = |line: &Line| Peer { name: line.name.short(), is_down: line.body.is_down };
     let logs = Logs { logs, peers: peers.iter().map(peer).collect(), first_index };
     Ok(Parsed { logs, lines: peers.iter().map(|line| line.number).collect(), readings, skipped })
+}
+
+/// A peer that is meant to be down must not win an election. So a mark in its name or in an entry,
+/// where it counts for nothing, is refused. A remark is reported as skipped anyway.
+fn check_down_marks(line: &Line) -> Result<(), ParseError> {
+    let mut texts = line.body.entries().map(|entry| &entry.text).chain([&line.name.text]);
+    match texts.find_map(|text| tokens::down_mark_in(text)).filter(|_| !line.body.is_down) {
+        Some(mark) => Err(Problem::MisplacedDown(mark).at(line.number)),
+        None => Ok(()),
+    }
 }
 
 /// A text that reads back as these logs. If their names would not, numbers take their place.

@@ -37,6 +37,8 @@ pub(in crate::what_if) enum Problem {
     Columns,
     Headings,
     SeveralPeers,
+    /// This word for a peer that is down is part of a name or an entry.
+    MisplacedDown(&'static str),
     /// An entry of this line, and the one with its index and term in an earlier log.
     Commands([String; 2]),
 }
@@ -125,6 +127,7 @@ impl Problem {
         }
     }
 
+    #[expect(clippy::too_many_lines, reason = "a table")]
     fn text(&self, style: TextStyle) -> String {
         match self {
             Self::NoLogs => say!(
@@ -158,6 +161,11 @@ impl Problem {
                 style,
                 "this line may name several peers. Write one line for each, as in S1: 1 1 2.",
                 "此行可能包含多个节点。请为每个节点单独写一行，例如 S1: 1 1 2。"
+            ),
+            Self::MisplacedDown(mark) => say!(
+                style,
+                "cannot tell whether “{mark}” means that this peer is down. If so, end the line with a space and that word, as in S3: 1 1 2 {mark}. If not, remove it.",
+                "无法判断“{mark}”是否表示该节点已宕机。如果是，请把它写在行尾并用空格隔开，例如 S3: 1 1 2 {mark}；如果不是，请删掉它。"
             ),
             Self::TextBetween => say!(
                 style,

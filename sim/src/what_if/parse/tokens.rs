@@ -172,10 +172,20 @@ pub(super) fn has_index_label(text: &str) -> bool {
     INDEXES.split(' ').any(|label| text.contains(label))
 }
 
+const DOWN_MARKS: [&str; 6] = ["down", "crashed", "dead", "offline", "宕机", "崩溃"];
+
 /// Returns true for the word that marks a peer as down.
 pub(super) fn is_down_mark(word: &str) -> bool {
-    let marks = ["down", "crashed", "dead", "offline", "宕机", "崩溃"];
-    marks.iter().any(|mark| mark.eq_ignore_ascii_case(word.trim()))
+    DOWN_MARKS.iter().any(|mark| mark.eq_ignore_ascii_case(word.trim()))
+}
+
+/// The first such word anywhere in a text. Chinese has no spaces between its words.
+pub(super) fn down_mark_in(text: &str) -> Option<&'static str> {
+    let words = || text.split(|sign: char| !sign.is_ascii_alphabetic());
+    DOWN_MARKS.into_iter().find(|mark| match mark.is_ascii() {
+        true => words().any(|word| word.eq_ignore_ascii_case(mark)),
+        false => text.contains(mark),
+    })
 }
 
 /// Returns true for a word that stands where there is no entry.

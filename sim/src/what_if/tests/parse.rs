@@ -637,3 +637,29 @@ fn whatever_is_read_is_written_so_that_it_reads_the_same() {
         assert_eq!(again.notes(English), [""; 0], "{text:?}");
     }
 }
+
+#[test]
+fn a_down_word_that_is_no_mark_is_refused_in_names_and_entries_but_not_in_remarks() {
+    let read = |line: &str| parse(&format!("S1: 1 1 2\nS2: 1 1\n{line}"));
+    for line in [
+        "S3（宕机）：1 1 3",
+        "S3(down): 1 1 3",
+        "S3[Crashed]: 1 1 3",
+        "S3_dead: 1 1 3",
+        "S3 (offline since noon): 1 1 3",
+        "S3已崩溃: 1 1 3",
+        "S3: 1 1 3(down)",
+        "S3: 1 1 3（宕机）",
+    ] {
+        let error = read(line).unwrap_err();
+        assert!(matches!(error.problem, Problem::MisplacedDown(_)) && error.line == 3, "{line}");
+    }
+    for (line, is_down) in [
+        ("S3 (down): 1 1 3", true),
+        ("S3: 1 1 3 down", true),
+        ("S3: 1 1 3 # was down before", false),
+        ("S3 (downtown): 1 1 3", false),
+    ] {
+        assert_eq!(read(line).unwrap().logs.peers[2].is_down, is_down, "{line}");
+    }
+}
