@@ -53,7 +53,8 @@ function fileOf({ pathname }) {
   if (!pathname.startsWith(scope.pathname)) return null;
   const file = pathname.slice(scope.pathname.length);
   if (file === "" || file === "index.html") return "./";
-  return `./${file}` in RELEASE.files ? `./${file}` : null;
+  const name = `./${file.replace(/^manual\/(index\.html)?$/, "manual/contents.html")}`;
+  return name in RELEASE.files ? name : null;
 }
 
 /**

@@ -22,7 +22,7 @@ const TEXTS = isChinese
       loading: "正在搜索…",
       found: "结果：",
       unknown: "。手册中没有：",
-      none: "没有找到。请换个词试试。",
+      none: "没有找到。只有部分页面译成了中文，请换个词，或改用英文搜索，例如 editor、draft。",
       failed: "无法加载手册。按回车键重试。",
     }
   : {

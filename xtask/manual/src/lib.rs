@@ -62,6 +62,8 @@ pub fn files<'a>(
             }
         }
         files.insert(name.into(), html.into());
+        // The address of the folder shows the contents, too.
+        files.extend((name == "contents.html").then(|| ("index.html".into(), html.into())));
     }
     let style = [read("www/style/tokens.css")?, read("www/manual/manual.css")?].concat();
     files.insert("manual.css".into(), style);

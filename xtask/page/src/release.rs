@@ -41,8 +41,9 @@ use crate::program::{self, Parts, Profile, Program};
 const WORKER: &str = "sw.js";
 
 /// The manual's pictures and copies of source files. The service worker does not keep them, because
-/// they would double what each visitor downloads.
-const NOT_KEPT: [&str; 2] = ["manual/pictures/", "manual/sources/"];
+/// they would double what each visitor downloads. For the manual's index, which some servers redirect,
+/// it answers with the contents.
+const NOT_KEPT: [&str; 3] = ["manual/pictures/", "manual/sources/", "manual/index.html"];
 
 /// The placeholder in `sw.js`. `list_in_worker` replaces it by the list of files.
 const NO_RELEASE: &str = "{ version: \"\", files: {} }";
