@@ -43,21 +43,19 @@ function boxShapes({ x, y, width, height }, style) {
 
 /**
  * @param {Text} node
- * @param {DOMRect} room The box of the parent, to which a longer text is cut.
  * @param {CSSStyleDeclaration} style
  * @returns {SVGElement}
  */
-function textShape(node, room, style) {
+function textShape(node, style) {
   const range = document.createRange();
   range.selectNodeContents(node);
-  while (range.endOffset > 1 && range.getBoundingClientRect().right > room.right + 2) range.setEnd(node, range.endOffset - 1);
   const { x, y, height } = range.getBoundingClientRect();
   const size = parseFloat(style.fontSize);
   // Programs for slides ignore `dominant-baseline`.
   const text = shape("text", { x, y: y + height / 2 + 0.35 * size, fill: style.color, "font-size": size });
   for (const name of ["font-family", "font-weight"]) text.setAttribute(name, style.getPropertyValue(name));
   text.setAttribute("text-decoration", style.textDecorationLine);
-  text.textContent = range.toString();
+  text.textContent = node.data;
   return text;
 }
 
@@ -75,7 +73,7 @@ function shapesOf(element) {
   }
   const content = [...element.childNodes].flatMap((child) => {
     if (child instanceof Element) return shapesOf(child);
-    return child instanceof Text && child.data.trim() ? [textShape(child, box, style)] : [];
+    return child instanceof Text && child.data.trim() ? [textShape(child, style)] : [];
   });
   return [...boxShapes(box, style), ...content];
 }

@@ -26,6 +26,7 @@ pub use crate::log_import::doubts::{
 };
 pub use crate::log_import::etcd_sentences::is_etcd_log;
 pub use crate::log_import::pattern::event_names;
+pub use crate::log_import::patterns::with_mark_in;
 pub use crate::log_import::plain_log::translate as translate_logs;
 pub use crate::log_import::proposal::{draft_pattern, is_proposal_comment, propose_patterns};
 pub use crate::log_import::runs::{Run, runs_in};
@@ -68,11 +69,14 @@ pub use crate::recording::write::first_line_opening_at;
 pub use crate::recording::wrong_message::{MessageRule, WrongMessage, stage_of_broken_task};
 pub use crate::scenario::LATEST_SCENARIO_VERSION;
 use crate::scenario::Scenario;
+pub use crate::search::run_verdict::PlayedRun;
 pub use crate::timeline::branching::restore_branches;
 pub use crate::timeline::gesture::{apply_gesture, gesture_around};
+pub use crate::timeline::reported::{ReportedViolation, report_violation, reported_violations};
+pub use crate::world::checks::answers::compare_answers_if_buggy;
 pub use crate::world::client::{Attempts, PeerReply, Proposal, ReplyKind, ServedRead, attempts_of};
 pub use crate::world::observer::{Observer, observer_of, set_observer};
-pub use crate::world::requests::rules_out;
+pub use crate::world::requests::{committed_term, rules_out};
 
 /// The output of `go test`.
 pub mod go_test {

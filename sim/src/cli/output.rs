@@ -251,7 +251,7 @@ impl Output {
 
     /// The verdict as JSON.
     pub(crate) fn verdict(&self, run: &judge::Verdict) -> Value {
-        let judge::Verdict { violation, virtual_us, events, digest, scenario, coverage } = run;
+        let judge::Verdict { violation, virtual_us, events, digest, scenario, coverage, .. } = run;
         let json = json!({
             "seed": scenario.seed,
             "peers": scenario.peers,

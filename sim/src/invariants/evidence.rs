@@ -7,7 +7,7 @@ use raft_core::EntryId;
 use serde::{Deserialize, Serialize};
 
 pub use super::values::{
-    Fingerprint, Peer, PeerNumber, Peers, Plain, Replies, Standing, Value, Wording,
+    Duration, Fingerprint, Peer, PeerNumber, Peers, Plain, Replies, Value, Wording,
 };
 use crate::linearizability::Reason;
 use crate::scenario::outcome::Outcome;
@@ -28,6 +28,7 @@ macro_rules! evidence {
         impl Evidence {
             /// Returns the English sentence. `wording` decides how peers, entries and other values
             /// are written.
+            #[allow(unused_variables, reason = "a sentence leaves out its hashes")]
             pub fn in_english(&self, wording: &dyn Wording) -> String {
                 match self {
                     $(Self::$name { $($value),* } => {
@@ -37,12 +38,10 @@ macro_rules! evidence {
                 }
             }
 
-            /// The ids of the peers that the sentence names.
-            pub fn peers(&self) -> Vec<u64> {
-                let named: Vec<Option<u64>> = match self {
-                    $(Self::$name { $($value),* } => vec![$($value.peer()),*],)+
-                };
-                named.into_iter().flatten().collect()
+            fn values(&self) -> Vec<&dyn Value> {
+                match self {
+                    $(Self::$name { $($value),* } => vec![$($value as &dyn Value),*],)+
+                }
             }
 
             /// Replaces the id of each peer in the sentence by `name(id)`.
@@ -72,6 +71,18 @@ macro_rules! evidence {
     }};
 }
 
+impl Evidence {
+    /// The ids of the peers that act in the sentence.
+    pub fn peers(&self) -> Vec<u64> {
+        self.values().into_iter().filter_map(Value::peer).collect()
+    }
+
+    /// The ids of all peers in the sentence, also those in a list or a vote. An id may repeat.
+    pub fn mentioned_peers(&self) -> Vec<u64> {
+        self.values().into_iter().flat_map(Value::mentioned_peers).collect()
+    }
+}
+
 // Elections: I1, I2, I5. Logs: I3, I4, I9, I10.
 evidence! {
     Leads { peer: Peer, term: u64 } "{peer} leads term {term}"
@@ -84,7 +95,7 @@ evidence! {
         "the leader of term {term} lacks it: its log ends at {last}"
         => "the leader of term {term} does not have it: its log ends at {last}"
     DiskHasVote { peer: Peer, term: u64, vote: PeerNumber }
-        "{peer} has term {term} and vote {vote} on disk"
+        "{peer} has term {term} and a vote for {vote} on disk"
         => "the disk of {peer} has term {term} and vote {vote}"
     SendsVote { peer: Peer, term: u64, candidate: Peer }
         "{peer} grants its vote to {candidate} in term {term}"
@@ -127,9 +138,17 @@ evidence! {
         => "the log of {peer} ends at {last}"
     Appends { entry: EntryId } "it appends entry {entry}" => "it appends {entry}"
     LogHas { entry: EntryId, data: Fingerprint, previous_term: u64 }
-        "a log has {entry} (data {data}) after term {previous_term}"
+        "another log has entry {entry} after an entry from term {previous_term}"
+        => "a log has {entry} (data {data}) after term {previous_term}"
     PeerHas { peer: Peer, entry: EntryId, data: Fingerprint, previous_term: u64 }
-        "{peer} has {entry} (data {data}) after term {previous_term}"
+        "{peer} has entry {entry} after an entry from term {previous_term}"
+        => "{peer} has {entry} (data {data}) after term {previous_term}"
+    LogHasCommand { entry: EntryId, data: Fingerprint, previous_term: u64 }
+        "another log has one command in entry {entry}"
+        => "a log has {entry} (data {data}) after term {previous_term}"
+    PeerHasOtherCommand { peer: Peer, entry: EntryId, data: Fingerprint, previous_term: u64 }
+        "{peer} has a different command in entry {entry}"
+        => "{peer} has {entry} (data {data}) after term {previous_term}"
 
     // Numbers that decreased: I11.
     HadTerm { peer: Peer, value: u64 }
@@ -168,7 +187,7 @@ evidence! {
         "{peer} has term {term} on disk"
         => "the disk of {peer} has term {term}"
     Sends { peer: Peer, message: String, term: u64 }
-        "{peer} sends a {message} in term {term}"
+        "{peer} sends {message} in term {term}"
         => "{peer} sends a {message} of term {term}"
     DiskLogEnds { peer: Peer, last: EntryId }
         "{peer}'s persisted log ends at {last}"
@@ -185,21 +204,21 @@ evidence! {
     DurableState {
         peer: Peer, base: EntryId, last: EntryId, term: u64, vote: PeerNumber, applied: u64
     }
-        "{peer} has persisted: log after {base} up to {last}, term {term}, vote {vote}, applied {applied}"
+        "{peer} has persisted: log after {base} up to {last}, term {term}, vote for {vote}, applied {applied}"
         => "{peer} has made durable: log after {base} up to {last}, term {term}, vote {vote}, applied {applied}"
     StartsWithState { base: EntryId, last: EntryId, term: u64, vote: PeerNumber, applied: u64 }
-        "it starts with: log after {base} up to {last}, term {term}, vote {vote}, applied {applied}"
+        "it starts with: log after {base} up to {last}, term {term}, vote for {vote}, applied {applied}"
         => "it starts with log after {base} up to {last}, term {term}, vote {vote}, applied {applied}"
     DurableEntry { peer: Peer, entry: EntryId }
         "{peer} has persisted entry {entry}"
         => "{peer} has made durable: entry {entry}"
     StartsWithEntry { entry: EntryId } "it starts with {entry}"
     DurableLog { peer: Peer, last: EntryId, term: u64, vote: PeerNumber }
-        "{peer} has persisted: log up to {last}, term {term}, vote {vote}"
+        "{peer} has persisted: log up to {last}, term {term}, vote for {vote}"
         => "{peer} has made durable: log up to {last}, term {term}, vote {vote}"
     LogInMemory { last: EntryId, term: u64, vote: PeerNumber }
         "it has no pending writes, but its in-memory state is: log up to {last}, term {term}, \
-         vote {vote}"
+         vote for {vote}"
         => "it has nothing to write, and in memory log up to {last}, term {term}, vote {vote}"
 
     // Commits: I6, I7, I8.
@@ -214,8 +233,8 @@ evidence! {
         "of {voters}, only these have it on disk: {holders}"
         => "of the voters {voters} {holders} have it on disk"
     OnDisksOfBoth { voters: Peers, holders: Peers, outgoing: Peers, outgoing_holders: Peers }
-        "it is persisted on {holders} of the new voters {voters}, and on {outgoing_holders} of the \
-         old voters {outgoing}"
+        "of the new voters ({voters}), it is on disk on {holders}; of the old voters ({outgoing}), \
+         on {outgoing_holders}"
         => "of the voters {voters} {holders} have it on disk, of the voters {outgoing} {outgoing_holders} have it on disk"
     Commits { peer: Peer, entry: EntryId }
         "{peer} commits entry {entry}"
@@ -232,13 +251,17 @@ evidence! {
     Applies { peer: Peer, entry: EntryId }
         "{peer} applies entry {entry}"
         => "{peer} applies {entry}"
-    LoggedWith { entry: EntryId, data: Fingerprint } "entry {entry} was logged with data {data}"
-    AppliesWith { peer: Peer, data: Fingerprint } "{peer} applies it with data {data}"
+    LoggedWith { entry: EntryId, data: Fingerprint }
+        "entry {entry} was logged with one command"
+        => "entry {entry} was logged with data {data}"
+    AppliesWith { peer: Peer, data: Fingerprint }
+        "{peer} applies a different command for it"
+        => "{peer} applies it with data {data}"
     StateAfter { state: Fingerprint, entry: EntryId }
-        "after entry {entry}, the expected state hash is {state}"
+        "after entry {entry}, all peers must have the same keys, values and sessions"
         => "a state machine was {state} after {entry}"
     StateOf { peer: Peer, state: Fingerprint }
-        "{peer}'s state hash is {state}"
+        "{peer} has applied that entry, and has different ones"
         => "that of {peer} is {state}"
 
     // Snapshots and members: I13, I14.
@@ -255,10 +278,15 @@ evidence! {
         "up to the snapshot's index, the last committed entry is {last}"
         => "the last entry committed by then is {last}"
     HasSnapshot { peer: Peer, last: EntryId } "{peer} has a snapshot of {last}"
-    StateWas { entry: EntryId, state: Fingerprint } "after {entry} the state machine was {state}"
+    StateWas { entry: EntryId, state: Fingerprint }
+        "a snapshot up to entry {entry} must have the keys, values and sessions as of that entry"
+        => "after {entry} the state machine was {state}"
     ConfigurationWas { entry: EntryId, members: Fingerprint }
-        "after {entry} the configuration was {members}"
-    InSnapshot { peer: Peer, found: Fingerprint } "in the snapshot of {peer} it is {found}"
+        "a snapshot up to entry {entry} must have the voters as of that entry"
+        => "after {entry} the configuration was {members}"
+    InSnapshot { peer: Peer, found: Fingerprint }
+        "{peer}'s snapshot has different ones"
+        => "in the snapshot of {peer} it is {found}"
     ChangePending { peer: Peer, index: u64 }
         "{peer} has an uncommitted membership change at index {index}"
         => "{peer} has a change of members at {index} that is not committed"
@@ -275,7 +303,7 @@ evidence! {
         "another peer has a different configuration at index {index}"
         => "another peer has other members at {index}"
     HasMembers { peer: Peer, incoming: Peers, outgoing: Peers }
-        "{peer} has voters {incoming} and outgoing voters {outgoing}"
+        "on {peer}, the voters are {incoming}, and the outgoing voters are {outgoing}"
         => "{peer} has {incoming} and {outgoing}"
     MembersFrom { peer: Peer, index: u64 }
         "{peer}'s configuration comes from entry {index}"
@@ -315,12 +343,13 @@ evidence! {
         "request {request} is acknowledged as entry {entry}"
         => "request {request} is acknowledged as {entry}"
     TookEffect { sequence: u64, client: u64, index: u64, reply: Fingerprint }
-        "command {sequence} from client {client} took effect at index {index}, with reply {reply}"
+        "command {sequence} from client {client} took effect at index {index}"
         => "{sequence} of client {client} took effect at {index}, with reply {reply}"
     TakesEffectAgain { index: u64, reply: Fingerprint }
-        "it takes effect again at {index}, with reply {reply}"
+        "it takes effect again at index {index}"
+        => "it takes effect again at {index}, with reply {reply}"
     IsAnswered { index: u64, reply: Fingerprint }
-        "it gets reply {reply} at index {index}"
+        "it gets a different reply at index {index}"
         => "it is answered at {index}, with reply {reply}"
     OwesNoAnswer { store: Peer, attempt: u64, request: u64 }
         "{store} has no pending reply for attempt {attempt} of request {request}"
@@ -329,10 +358,10 @@ evidence! {
         "it replies again"
         => "it answers it once more"
     OwesAnswers { store: Peer, answers: u64, request: u64 }
-        "{store} has {answers} pending requests, starting with request {request}"
+        "{store} has not answered request {request}, and has {answers} unanswered in all"
         => "{store} owes {answers} answers, the first to request {request}"
     WillGive { answers: u64 }
-        "it will send {answers}"
+        "it is going to answer {answers} of them"
         => "it will give {answers}"
 
     // Answers and states, compared with the log: I16, I17, I18.
@@ -371,30 +400,46 @@ evidence! {
     KeyHolds { store: Peer, value: Option<String> }
         "on {store} it contains {value}"
         => "on {store} it holds {value}"
-    RunEndedWith { digest: Fingerprint, events: u64 } "digest {digest} after {events} events"
+    KeyHoldsOnDisk { store: Peer, value: Option<String> }
+        "on disk, {store} has {value} for it"
+        => "on {store} it holds {value}"
+    RunEndedWith { digest: Fingerprint, events: u64 }
+        "one run of this scenario ended after {events} events"
+        => "digest {digest} after {events} events"
+    RunEndedOtherwise { digest: Fingerprint, events: u64 }
+        "a second run with the same seed took a different course, in {events} events"
+        => "digest {digest} after {events} events"
 
     // Histories: I16.
     NoOrder { reason: Reason } "{reason}"
 
     // A healed cluster: liveness, and I6 at the end of a run.
-    HealedMustAgree { limit_us: u64 }
-        "all peers must converge within {limit_us} µs after the last fault ends"
-    OthersMustAgree { limit_us: u64, dead: Peers }
-        "all peers except {dead} must converge within {limit_us} µs after the last fault ends"
+    HealedMustAgree { limit_us: Duration }
+        "all peers must converge within {limit_us} after the last fault ends"
+    OthersMustAgree { limit_us: Duration, dead: Peers }
+        "all peers except {dead} must converge within {limit_us} after the last fault ends"
     OthersMustCampaign { peer: Peer }
         "{peer} campaigns but cannot win, so another voter must campaign"
     NobodyElseCampaigns {} "no other voter campaigns"
     IsDown { peer: Peer } "{peer} is down"
     NobodyLeads {} "there is no leader"
     SeveralLead { peers: Peers } "there are multiple leaders: {peers}"
-    StandsElsewhere { peer: Peer, found: Standing, wanted: Standing }
-        "{peer} has leader, term, commit, applied and last index {found}, expected {wanted}"
+    KnowsOtherLeader { peer: Peer, found: PeerNumber, leader: Peer }
+        "{peer} follows {found}, although {leader} leads"
+    IsInOtherTerm { peer: Peer, found: u64, wanted: u64 }
+        "{peer} is in term {found}, and the leader is in term {wanted}"
+    HasOtherLastIndex { peer: Peer, found: u64, wanted: u64 }
+        "{peer}'s last log index is {found}, and the leader's is {wanted}"
+    HasOtherCommitIndex { peer: Peer, found: u64, wanted: u64 }
+        "{peer}'s commit index is {found}, although its log ends at index {wanted}"
+    HasOtherAppliedIndex { peer: Peer, found: u64, wanted: u64 }
+        "{peer}'s applied index is {found}, although its commit index is {wanted}"
     HasSomethingPending { peer: Peer } "{peer} still has pending work"
     RequestIsOpen { request: u64 } "request {request} has not completed"
     AppliedTheSame { first: Peer, second: Peer }
         "{first} and {second} have applied the same entries"
     OnlyOneHas { record: String } "only one of them has {record}"
-    WasWritten { value: String } "{value:?} was written"
+    WasWritten { value: String } "a write to the healed cluster was acknowledged"
     ReadEnds { outcome: Option<Outcome> } "a read returns: {outcome}"
     ReadSentOn { region: u64 } "a read is rejected: region {region} is led by another peer"
     ReadWithoutLeader {} "a read is rejected: no leader was found in time"
@@ -403,7 +448,7 @@ evidence! {
     AllAgree {} "all peers have converged"
     WriteEnds { outcome: Option<Outcome> } "a write returns: {outcome}"
     QuestionAsked {} "the liveness check is running"
-    NoSuchPeer { peer: PeerNumber } "a command is rejected: there is no peer {peer}"
+    NoSuchPeer { peer: u64 } "a command is rejected: there is no peer {peer}"
     OnlyRecorded {} "a command is rejected: a recording is read-only"
     CommandRefused {} "a command is rejected"
     WasInTerm { peer: Peer, term: u64, leader: PeerNumber }

@@ -91,10 +91,17 @@ fn matching(seen: &CheckerState, id: u64, log: &Terms, entry: Logged) -> Option<
         return None;
     }
     let (peer, entry) = (Peer(id), entry.id);
-    let Slot { hash, previous_term, .. } = first;
-    let before = Evidence::LogHas { entry, data: Fingerprint(hash), previous_term };
-    let Slot { hash, previous_term, .. } = now;
-    let now = Evidence::PeerHas { peer, entry, data: Fingerprint(hash), previous_term };
+    let (known, data) = (Fingerprint(first.hash), Fingerprint(now.hash));
+    let (before, now) = match first.previous_term == previous_term {
+        true => (
+            Evidence::LogHasCommand { entry, data: known, previous_term },
+            Evidence::PeerHasOtherCommand { peer, entry, data, previous_term },
+        ),
+        false => (
+            Evidence::LogHas { entry, data: known, previous_term: first.previous_term },
+            Evidence::PeerHas { peer, entry, data, previous_term },
+        ),
+    };
     BrokenInvariant::of_entry(Invariant::LogMatching, entry, before, now)
 }
 

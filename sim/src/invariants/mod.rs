@@ -156,6 +156,20 @@ impl Checker {
         self.seen.committed.covers(id)
     }
 
+    /// The term of the committed entry at `index`. None if there is none, if its record was dropped,
+    /// or if the checks have stopped.
+    pub(crate) fn committed_term(&self, index: u64) -> Option<u64> {
+        self.seen.committed.term(index).filter(|_| !self.disabled)
+    }
+
+    /// Ends the run with a violation that another checker has found, unless it has ended.
+    pub(crate) fn end_with(&mut self, violation: Violation) {
+        if !std::mem::replace(&mut self.ended, true) {
+            self.violations.retain(|earlier| earlier.invariant != violation.invariant);
+            self.violations.push(violation);
+        }
+    }
+
     /// The number of answers that a store must still give, and the first request that waits for
     /// one.
     pub(crate) fn pending_answers(&self, store: u64) -> (usize, Option<u64>) {

@@ -19,6 +19,16 @@ pub trait Wording {
         format!("{ids:?}")
     }
 
+    /// A peer that a vote or a field names: `3`. 0 means no peer.
+    fn peer_or_none(&self, id: u64) -> String {
+        id.to_string()
+    }
+
+    /// The unit of a [`Duration`].
+    fn seconds(&self) -> &'static str {
+        "s"
+    }
+
     /// A log entry: `7@2`.
     fn entry(&self, id: EntryId) -> String {
         id.to_string()
@@ -61,6 +71,11 @@ pub trait Value {
         None
     }
 
+    /// As [`peer`](Self::peer), with the peers of a list or a vote.
+    fn mentioned_peers(&self) -> Vec<u64> {
+        Vec::from_iter(self.peer())
+    }
+
     /// Replaces the id of each peer in the value by `name(id)`.
     fn rename(&mut self, _name: &dyn Fn(u64) -> u64) {}
 }
@@ -69,7 +84,7 @@ pub trait Value {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Peer(pub u64);
 
-/// The id of a peer, written as a number only, such as a vote. 0 means no peer.
+/// The id of a peer in a field, such as a vote. 0 means no peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerNumber(pub u64);
 
@@ -77,7 +92,7 @@ pub struct PeerNumber(pub u64);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Peers(pub Vec<u64>);
 
-/// A hash, written in hexadecimal.
+/// A hash. Only the stored text of a fact has it, because it tells a reader nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fingerprint(pub u64);
 
@@ -85,16 +100,9 @@ pub struct Fingerprint(pub u64);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replies(pub Vec<Option<Reply>>);
 
-/// The numbers that are equal on all peers when a cluster agrees.
+/// Microseconds, written as seconds with one decimal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "the names say it")]
-pub struct Standing {
-    pub leader: u64,
-    pub term: u64,
-    pub commit: u64,
-    pub applied: u64,
-    pub last: u64,
-}
+pub struct Duration(pub u64);
 
 impl Value for Peer {
     fn show(&self, wording: &dyn Wording) -> String {
@@ -111,8 +119,12 @@ impl Value for Peer {
 }
 
 impl Value for PeerNumber {
-    fn show(&self, _: &dyn Wording) -> String {
-        self.0.to_string()
+    fn show(&self, wording: &dyn Wording) -> String {
+        wording.peer_or_none(self.0)
+    }
+
+    fn mentioned_peers(&self) -> Vec<u64> {
+        Vec::from_iter((self.0 != 0).then_some(self.0))
     }
 
     fn rename(&mut self, name: &dyn Fn(u64) -> u64) {
@@ -125,19 +137,18 @@ impl Value for Peers {
         wording.peers(&self.0)
     }
 
+    fn mentioned_peers(&self) -> Vec<u64> {
+        self.0.clone()
+    }
+
     fn rename(&mut self, name: &dyn Fn(u64) -> u64) {
         self.0.iter_mut().for_each(|id| *id = name(*id));
     }
 }
 
-impl Value for Standing {
-    fn show(&self, _: &dyn Wording) -> String {
-        let Self { leader, term, commit, applied, last } = self;
-        format!("({leader}, {term}, {commit}, {applied}, {last})")
-    }
-
-    fn rename(&mut self, name: &dyn Fn(u64) -> u64) {
-        self.leader = name(self.leader);
+impl Value for Duration {
+    fn show(&self, wording: &dyn Wording) -> String {
+        format!("{}.{} {}", self.0 / 1_000_000, self.0 / 100_000 % 10, wording.seconds())
     }
 }
 

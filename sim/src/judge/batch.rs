@@ -90,7 +90,7 @@ pub struct Batch {
 impl Batch {
     /// Adds a run.
     pub fn add(&mut self, verdict: Verdict) {
-        let Verdict { scenario, violation, virtual_us, events, digest, coverage } = verdict;
+        let Verdict { scenario, violation, virtual_us, events, digest, coverage, .. } = verdict;
         self.seeds += 1;
         self.virtual_us += virtual_us;
         self.events += events;

@@ -13,6 +13,7 @@ mod listener;
 pub mod liveness;
 mod recent_history;
 mod rule_coverage;
+mod world_copy;
 
 pub use self::batch::{Batch, Failure, Least, name_of};
 pub use self::benchmark::{BUSY_CLIENTS, BUSY_PEERS, BUSY_REQUESTS, BUSY_US, Load, busy};
@@ -28,13 +29,14 @@ use crate::linearizability;
 use crate::scenario::command::Command;
 use crate::scenario::nemesis::{LATE_MAX_US, Nemesis, NemesisSettings, Strike};
 use crate::scenario::shrink::{Shrunk, shrink};
-use crate::scenario::{Scenario, ScenarioError, Settings};
+use crate::scenario::{Scenario, ScenarioError, Settings, TimedCommand};
 use crate::sorting;
 use crate::world::World;
 use crate::world::events::Happening;
 use crate::world::variant::ClusterVariant;
 use listener::ListenedRun;
 use liveness::HealWithoutBest;
+use world_copy::{FailedCheck, WorldCopy};
 
 /// Number of heartbeats for which a cluster must be quiet.
 const QUIET_HEARTBEATS: u32 = 20;
@@ -52,6 +54,9 @@ pub struct Verdict {
     pub scenario: Scenario,
     /// The violation, if an invariant was broken.
     pub violation: Option<Violation>,
+    /// The crashes, cuts and requests that the judge has added after the scenario's last command,
+    /// on the way to the violation.
+    pub added_commands: Vec<TimedCommand>,
     /// Virtual length of the run.
     pub virtual_us: u64,
     /// Number of events.
@@ -173,19 +178,24 @@ fn finish_and_check(
         check_recovery(&mut world, quiet_us, &mut observer, until)
             .and_then(|()| without_best.map_or(Ok(()), HealWithoutBest::check))
     } else {
-        check_linearizability(&mut world, false)
+        check_linearizability(&mut world, false).map_err(FailedCheck::from)
     };
     if recovery.is_ok() {
         world.compare_states();
     }
-    let violation = world.violation().cloned().or(recovery.err());
+    let failed = world.violation().cloned().map(FailedCheck::from).or(recovery.err());
+    let added_commands = match &failed {
+        Some(failed) => failed.commands_after(scenario.commands.len(), &world),
+        None => Vec::new(),
+    };
     observer.report(&world);
     let (counters, branches) = (world.counters().clone(), rule_coverage::counts());
     let has_lost_durable_data = world.has_lost_durable_data();
     let coverage = Coverage { counters, branches, has_lost_durable_data, ..Coverage::default() };
     Verdict {
         scenario,
-        violation,
+        violation: failed.map(|failed| failed.violation),
+        added_commands,
         virtual_us: world.now_us(),
         events: world.events_handled(),
         digest: world.digest(),
@@ -214,12 +224,12 @@ fn check_recovery(
     quiet_us: u64,
     observer: &mut ListenedRun<'_>,
     until: &StopCondition,
-) -> Result<(), Violation> {
+) -> Result<(), FailedCheck> {
     if world.violation().is_some() || world.now_us() >= until.time_us {
         return Ok(());
     }
     // Only the judge may disturb the cluster now.
-    world.start_regular_client(0);
+    world.silence_regular_client();
     liveness::converges(world)?;
     if until.invariant == Some(Invariant::Convergence) && until.time_us <= quiet_us {
         return Ok(());
@@ -250,21 +260,21 @@ fn check_recovery(
     // A pre-vote keeps a stale candidate from raising terms. The check uses a copy of the world,
     // so it is no part of the run's digest.
     let disturbed = !world.scenario().settings.pre_vote && voters.len() >= 3;
-    let copy = disturbed.then(|| world.copy_without_past());
+    let copy = disturbed.then(|| WorldCopy::of(world));
     liveness::majority_suffices(world, &dead)?;
-    copy.map_or(Ok(()), |mut copy| liveness::campaigns_despite_stale_candidate(&mut copy))
+    copy.map_or(Ok(()), |mut copy| copy.check(liveness::campaigns_despite_stale_candidate))
 }
 
 /// Checks that a new leader takes over when all links to the old leader are cut. Only clusters with
 /// pre-vote and check-quorum must pass. The check uses a copy of the world, in which the links stay
 /// cut.
-fn check_leader_change_with_cut_links(world: &mut World) -> Result<(), Violation> {
+fn check_leader_change_with_cut_links(world: &mut World) -> Result<(), FailedCheck> {
     let Settings { pre_vote, check_quorum, .. } = world.scenario().settings;
     // With two voters, both are needed.
     if !pre_vote || !check_quorum || liveness::voters(world).len() < 3 {
         return Ok(());
     }
-    liveness::serves_while_cut(&mut world.copy_without_past())
+    WorldCopy::of(world).check(liveness::serves_while_cut)
 }
 
 /// Checks the answers of all clients for linearizability (I16). If `settled` is true, the outcome
@@ -377,11 +387,11 @@ impl RunConfig {
     pub fn again(&self, mut verdict: Verdict) -> Result<Verdict, ScenarioError> {
         let again = judge(&verdict.scenario, self.variant.on_other_word_size())?;
         if verdict.violation.is_none() && !verdict.is_same_run(&again) {
-            let run = |&Verdict { digest, events, .. }: &Verdict| Evidence::RunEndedWith {
-                digest: Fingerprint(digest),
-                events,
-            };
-            let evidence = Box::new([run(&verdict), run(&again)]);
+            let [first, second] = [&verdict, &again].map(|run| Fingerprint(run.digest));
+            let evidence = Box::new([
+                Evidence::RunEndedWith { digest: first, events: verdict.events },
+                Evidence::RunEndedOtherwise { digest: second, events: again.events },
+            ]);
             let (invariant, at_us) = (Invariant::Determinism, verdict.virtual_us);
             verdict.violation = Some(Violation::new(invariant, at_us, 0, None, evidence));
         }
@@ -489,7 +499,6 @@ impl RunConfig {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::TimedCommand;
     use crate::world::driver_bugs::{DriverBugs, SendOrder};
 
     #[test]

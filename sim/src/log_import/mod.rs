@@ -19,7 +19,7 @@ mod exported;
 mod in_flight;
 pub(crate) mod pattern;
 mod pattern_error;
-mod patterns;
+pub(crate) mod patterns;
 pub(crate) mod plain_log;
 pub(crate) mod proposal;
 #[cfg(test)]

@@ -5,10 +5,25 @@ use super::pattern_error::PatternError;
 use super::{etcd_sentences, time};
 use crate::go_test::{TestLine, output_of_event};
 use crate::input::colour::without_colours;
+use crate::scenario::wording::TextStyle;
 
 /// The first line of proposed patterns. While a file has it, its patterns count as guesses.
 pub(super) const PROPOSED: &str =
     "# Proposed from the log. Delete this line when you have checked them.";
+const PROPOSED_IN_CHINESE: &str = "# 根据日志猜测。核对之后请删除此行。";
+
+/// Returns true for [`PROPOSED`] in any language.
+pub(super) fn marks_proposal(line: &str) -> bool {
+    [PROPOSED, PROPOSED_IN_CHINESE].contains(&line.trim())
+}
+
+/// The same patterns, with the line that marks them as proposed in the reader's language.
+pub fn with_mark_in(patterns: &str, style: TextStyle) -> String {
+    match style {
+        TextStyle::Chinese => patterns.replace(PROPOSED, PROPOSED_IN_CHINESE),
+        _ => patterns.replace(PROPOSED_IN_CHINESE, PROPOSED),
+    }
+}
 
 /// The patterns of a file, such as `{time} S{peer} leads term {term} => state role=leader`.
 #[derive(Clone, Debug, Default)]
@@ -44,7 +59,7 @@ impl Patterns {
     /// Reads a file of patterns. Invalid patterns are skipped, and listed in
     /// [`errors`](Self::errors).
     pub fn read(text: &str) -> Self {
-        let are_proposed = text.lines().any(|line| line.trim() == PROPOSED);
+        let are_proposed = text.lines().any(marks_proposal);
         let mut all = Self { are_proposed, ..Self::default() };
         for (line, text) in (1..).zip(text.lines()).filter(|(_, text)| is_pattern(text)) {
             match Pattern::read(text) {

@@ -152,8 +152,11 @@ impl Recording {
             return fault.sources[which];
         }
         if let Some(message) = finding.own_message() {
-            return [Some(message.send), Some(message.line).filter(|it| *it != message.send)]
-                [which];
+            let own = [Some(message.send), Some(message.line).filter(|it| *it != message.send)];
+            // A student's run has the line of every change, so the second fact is looked up there.
+            if own[which].is_some() || !self.header.tasks {
+                return own[which];
+            }
         }
         let subject = Subject::of(&finding.violation.evidence[which], finding.symptom)?;
         let seen = &finding.sightings[which];

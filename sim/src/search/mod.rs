@@ -13,7 +13,7 @@ mod aim;
 mod bug_search;
 mod first_detection;
 mod pinned_seeds;
-mod run_verdict;
+pub(crate) mod run_verdict;
 mod seed_runner;
 
 pub use self::aim::{AimedRun, Guide, Round};

@@ -4,16 +4,22 @@ use serde::{Deserialize, Serialize};
 
 use crate::bugs::Bug;
 use crate::invariants::Violation;
-use crate::judge::judge_with_named_bug;
+use crate::judge::{Verdict, judge_with_named_bug};
 use crate::scenario::command::Command;
 use crate::scenario::faults::DiskFault;
+use crate::scenario::moment::Moment;
 use crate::scenario::{Scenario, ScenarioError, TimedCommand};
+use crate::world::World;
+use crate::world::checks::answers::compare_answers_if_buggy;
 
 /// The verdict on one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunVerdict {
     /// The violation, if an invariant is broken.
     pub finding: Option<Violation>,
+    /// The run that leads to the violation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub played: Option<Box<PlayedRun>>,
     /// Virtual length of the run.
     pub virtual_ms: u64,
     /// Number of events.
@@ -26,6 +32,35 @@ pub struct RunVerdict {
     pub twice: bool,
 }
 
+/// A failed run as the judge has played it, so that a user can watch it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PlayedRun {
+    /// The judged scenario, followed by the judge's own crashes, cuts and requests.
+    pub scenario: Scenario,
+    /// How many of the commands are those of the judged scenario.
+    pub given_commands: usize,
+    /// The last event before the violation was found.
+    pub moment: Moment,
+    /// False if a replay of the judged scenario stops there by itself.
+    pub needs_judge: bool,
+}
+
+impl PlayedRun {
+    fn of(verdict: &Verdict) -> Option<Self> {
+        let at_us = verdict.violation.as_ref()?.at_us;
+        let mut scenario = verdict.scenario.clone();
+        let given_commands = scenario.commands.len();
+        scenario.commands.extend_from_slice(&verdict.added_commands);
+        // The judge's copies and its silent stop of the regular client count events differently.
+        let mut world = World::new(&scenario).ok()?;
+        compare_answers_if_buggy(&mut world);
+        world.remember_nothing();
+        while world.next_event_us().is_some_and(|next_us| next_us <= at_us) && world.step() {}
+        let needs_judge = world.violation().is_none() || !verdict.added_commands.is_empty();
+        Some(Self { scenario, given_commands, moment: Moment::of(&world), needs_judge })
+    }
+}
+
 /// Runs a scenario to its end with the bug that it names, and checks all invariants.
 ///
 /// # Errors
@@ -34,6 +69,7 @@ pub fn judge_run(scenario: &Scenario) -> Result<RunVerdict, ScenarioError> {
     let bug = scenario.bug.and_then(Bug::by_id);
     let verdict = judge_with_named_bug(scenario)?;
     Ok(RunVerdict {
+        played: PlayedRun::of(&verdict).map(Box::new),
         finding: verdict.violation,
         virtual_ms: verdict.virtual_us / 1_000,
         events: verdict.events,
@@ -70,6 +106,7 @@ pub fn with_final_heal(mut scenario: Scenario, now_us: u64) -> Scenario {
 mod tests {
     use super::*;
     use crate::bugs::MinimalScenario;
+    use crate::invariants::Evidence;
 
     #[test]
     fn a_run_is_healed_before_it_is_judged_unless_a_disk_was_lost() {
@@ -81,6 +118,22 @@ mod tests {
         scenario.commands.push(TimedCommand { at_us: 10, command: wipe });
         assert!(loses_durable_data(scenario.commands.iter()));
         assert!(!judge_run(&with_final_heal(scenario, 3_000_000)).unwrap().healed);
+    }
+
+    #[test]
+    fn the_played_run_has_the_judges_faults_and_stops_the_regular_client() {
+        let mut scenario = MinimalScenario::of(50).unwrap().scenario();
+        scenario.settings.write_every_us = 700_000;
+        let RunVerdict { finding, played, .. } = judge_run(&scenario).unwrap();
+        let (finding, played) = (finding.unwrap(), played.unwrap());
+        let Evidence::LeadsAfterReturn { leader, term } = finding.evidence[1] else {
+            panic!("{finding}")
+        };
+        let mut world = World::new(&played.scenario).unwrap();
+        played.moment.reach(&mut world);
+        assert_eq!((world.leader(), world.term(leader.0)), (Some(leader.0), Some(term)));
+        assert_eq!(world.writes_every_us(), 0);
+        assert_eq!(played.scenario.commands[..played.given_commands], scenario.commands);
     }
 
     #[test]

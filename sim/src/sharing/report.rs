@@ -197,13 +197,20 @@ fn plain(text: &str) -> String {
 pub fn rust_test(shared: &SharedRun, world: &World) -> String {
     let moment = Some(Moment::of(world));
     let shared = SharedRun { moment, ..SharedRun::from(shared.scenario.clone()) };
+    if let Some(violation) = world.violation()
+        && shared.play().is_ok_and(|replay| replay.violation().is_none())
+    {
+        // Only the judge's checks see this violation, and the judge's run ends at another moment.
+        let run = "let verdict = raft_sim::judge::judge_with_named_bug(&shared.scenario)?;\n    \
+                   let broken = verdict.violation.map(|broken| broken.invariant.id());";
+        return test(&SharedRun::from(shared.scenario), Some(violation), run, None);
+    }
     test(
         &shared,
         world.violation(),
-        world.digest(),
         "let world = shared.play()?;\n    \
          let broken = world.violation().map(|broken| (broken.invariant.id(), broken.at_us));",
-        "world.digest()",
+        Some(("world.digest()", world.digest())),
     )
 }
 
@@ -213,21 +220,20 @@ pub fn rust_test_of_verdict(verdict: &Verdict) -> String {
     test(
         &SharedRun::from(verdict.scenario.clone()),
         verdict.violation.as_ref(),
-        verdict.digest,
         "let verdict = raft_sim::judge::judge_with_named_bug(&shared.scenario)?;\n    \
          let broken = verdict.violation.map(|broken| (broken.invariant.id(), broken.at_us));",
-        "verdict.digest",
+        Some(("verdict.digest", verdict.digest)),
     )
 }
 
 /// Writes the source code of the test. `run` holds the statements that run `shared` and define
-/// `broken`. `digest_of` is the expression that gives the digest afterwards.
+/// `broken`. `digest` has the expression that gives the digest afterwards, and its value. Without
+/// it, the test checks neither the state nor the time of the violation.
 fn test(
     shared: &SharedRun,
     violation: Option<&Violation>,
-    digest: u64,
     run: &str,
-    digest_of: &str,
+    digest: Option<(&str, u64)>,
 ) -> String {
     let json = serde_json::to_string_pretty(shared).unwrap_or_default();
     let Scenario { seed, commands, .. } = &shared.scenario;
@@ -235,7 +241,10 @@ fn test(
         None => (format!("seed_{seed}_breaks_no_rule"), "None".into()),
         Some(violation) => {
             let (invariant, at_us) = (violation.invariant.id(), violation.at_us);
-            let expected = format!("Some((\"{invariant}\", {at_us}))");
+            let expected = match digest {
+                Some(_) => format!("Some((\"{invariant}\", {at_us}))"),
+                None => format!("Some(\"{invariant}\")"),
+            };
             (format!("seed_{seed}_breaks_{}", invariant.to_ascii_lowercase()), expected)
         }
     };
@@ -246,14 +255,16 @@ fn test(
         let _ = writeln!(text, "/// - At {}, `{}`.", seconds(timed.at_us), what.replace('`', "'"));
     }
     let run_name = name.to_ascii_uppercase();
+    let same_state = digest.map_or_else(String::new, |(digest_of, digest)| {
+        format!("assert_eq!(format!(\"{{:016x}}\", {digest_of}), \"{digest:016x}\");\n    ")
+    });
     format!(
         "const {run_name}: &str = r{fence}\"{json}\"{fence};\n\n\
          {text}#[test]\nfn {name}() -> Result<(), Box<dyn std::error::Error>> {{\n    \
          let shared = raft_sim::SharedRun::from_json({run_name})?;\n    \
          {run}\n    \
          assert_eq!(broken, {expected});\n    \
-         assert_eq!(format!(\"{{:016x}}\", {digest_of}), \"{digest:016x}\");\n    \
-         Ok(())\n}}\n"
+         {same_state}Ok(())\n}}\n"
     )
 }
 

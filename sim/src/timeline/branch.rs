@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use super::reported::ReportedViolation;
 use super::{Moment, Tape};
 use crate::scenario::TimedCommand;
 
@@ -26,6 +27,7 @@ pub struct Branch {
     /// The commands since the beginning of the timeline, in order.
     pub(super) done: Vec<ExecutedCommand>,
     pub(super) tape: Tape,
+    pub(super) reported: Vec<ReportedViolation>,
 }
 
 impl Branch {

@@ -94,6 +94,7 @@ impl Timeline {
             self.fork()?;
         }
         self.long_bytes = long_bytes;
+        self.branch_mut().reported = self.branch().reported_until(self.world.events_handled());
         let now_us = self.world.now_us();
         while self.advance(now_us) {}
         let timed = TimedCommand { at_us: now_us, command };
@@ -117,6 +118,7 @@ impl Timeline {
         let (moment, path) = (self.moment(), self.path());
         let old = self.branch();
         let (tape, mut done) = (old.tape.fork(&self.world), old.done[..self.next].to_vec());
+        let reported = old.reported_until(moment.events);
         // A branch may leave in the middle of a gesture.
         for done in done.iter_mut().rev().take_while(|done| *done.gesture.end() > moment.events) {
             done.gesture = *done.gesture.start()..=moment.events;
@@ -124,7 +126,7 @@ impl Timeline {
         let fork = Some((owner(&path, moment), moment));
         self.last_id += 1;
         let (id, name, head) = (self.last_id, None, moment);
-        self.branches.push(Branch { id, name, fork, head, done, tape });
+        self.branches.push(Branch { id, name, fork, head, done, tape, reported });
         self.current = self.branches.len() - 1;
         self.begin_generation();
         Ok(())

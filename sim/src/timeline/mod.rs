@@ -14,6 +14,7 @@
 //! | `branching.rs` | commands and branches |
 //! | `gesture.rs` | several commands that count as one |
 //! | `branch.rs` | one line of history |
+//! | `reported.rs` | violations that a check outside the world has found |
 //! | `checkpoints.rs` | copies of the world, within a budget |
 //! | `previous.rs` | the world before the last event |
 //! | `phases.rs` | the world between two phases of a `Ready` |
@@ -34,6 +35,7 @@ pub(crate) mod gesture;
 pub(crate) mod phases;
 mod previous;
 mod records;
+pub(crate) mod reported;
 mod tape;
 mod tape_writer;
 pub mod workload;
@@ -104,7 +106,15 @@ impl Timeline {
             known: world.scenario().commands.clone(),
             world,
             start,
-            branches: vec![Branch { id, name, fork, head: start, done, tape }],
+            branches: vec![Branch {
+                id,
+                name,
+                fork,
+                head: start,
+                done,
+                tape,
+                reported: Vec::new(),
+            }],
             current: 0,
             last_id: id,
             next: 0,
@@ -191,6 +201,7 @@ impl Timeline {
         }
         let upcoming = (handled >= head).then(|| self.world.upcoming()).flatten();
         self.world.step();
+        self.end_if_reported();
         let (moment, stepped) = (self.moment(), self.world.events_handled() > handled);
         if let Some(upcoming) = upcoming.filter(|_| stepped) {
             let branch = &mut self.branches[self.current];

@@ -349,6 +349,11 @@ impl World {
         self.checker.end_at_first_violation();
     }
 
+    /// Ends the run now, with a violation that only the judge can see.
+    pub(crate) fn end_with(&mut self, violation: &Violation) {
+        self.checker.end_with(Violation { at_us: self.now_us, ..violation.clone() });
+    }
+
     /// Executes a command now, after all other events of this microsecond. A replay of
     /// [`scenario`](Self::scenario) executes it at the same place.
     ///

@@ -40,8 +40,11 @@ pub fn observer_of<T: Observer>(world: &World) -> Option<&T> {
 }
 
 impl World {
-    /// Gives this world an observer of the kind that `other` has.
+    /// Gives this world an observer of the kind that `other` has, and the same checks.
     pub(crate) fn observe_like(&mut self, other: &Self) {
+        if other.answers.is_some() {
+            self.compare_answers();
+        }
         self.observer = other.observer.as_ref().map(|observer| observer.for_other_run(self));
     }
 

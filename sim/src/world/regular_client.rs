@@ -3,9 +3,9 @@
 //! The client's writes are not commands, so a scenario does not grow during a long run.
 
 use super::{ScheduledEvent, World};
-use crate::scenario::Op;
-use crate::scenario::command::CLIENTS_MAX;
+use crate::scenario::command::{CLIENTS_MAX, Command};
 use crate::scenario::rng::mix;
+use crate::scenario::{Op, TimedCommand};
 use crate::world::client::Request;
 use crate::world::events::HappeningKind;
 
@@ -35,11 +35,21 @@ pub(super) struct RegularClient {
 
 impl World {
     /// Sets the pause between writes. With 0, the client stops.
-    pub(crate) fn start_regular_client(&mut self, every_us: u64) {
+    pub(super) fn start_regular_client(&mut self, every_us: u64) {
         self.regular_client.every_us = every_us;
         if self.regular_client.pending.is_none() {
             self.wait_for_next_write();
         }
+    }
+
+    /// Stops the client for the judge. That is no event of this run, but the scenario gets the
+    /// command that does the same, so that a replay repeats the run.
+    pub(crate) fn silence_regular_client(&mut self) {
+        if self.regular_client.every_us > 0 {
+            let command = Command::WriteEvery { every_us: 0 };
+            self.scenario.commands.push(TimedCommand { at_us: self.now_us, command });
+        }
+        self.start_regular_client(0);
     }
 
     /// As [`start_regular_client`](Self::start_regular_client), and notes a happening.

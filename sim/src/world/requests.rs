@@ -36,6 +36,12 @@ pub fn rules_out(node: &Node, id: EntryId) -> bool {
     }
 }
 
+/// The term of the entry that has been committed at `index`, even if no running peer has it any
+/// more. None if the invariants have no record of one.
+pub fn committed_term(world: &World, index: u64) -> Option<u64> {
+    world.checker.committed_term(index)
+}
+
 impl World {
     pub(super) fn invoke(&mut self, client: u64, op: Op, to: Option<u64>) {
         let in_turn = self.scenario.settings.sessions && !op.is_admin() && op != Op::OpenSession;

@@ -71,19 +71,19 @@ test("a mistake is switched on in the present run, which begins anew with all th
     window.raft.crash(2);
   });
   await choose(rules, 9);
-  await button(rules, "Switch it on in this run").click();
-  await button(rules, "Switch it off").waitFor();
+  await button(rules, "Restart this run with it").click();
+  await button(rules, "Restart without it").waitFor();
   const scenario = await page.evaluate(() => window.raft.scenario());
   assert.deepEqual([scenario.bug, scenario.commands.length], [9, 1]);
   await tool(page, "Invariants");
   await rules.getByText("injected bug").waitFor();
-  await button(rules, "Switch it off").click();
+  await button(rules, "Restart without it").click();
   await rules.getByText("injected bug").waitFor({ state: "detached" });
   assert.equal((await page.evaluate(() => window.raft.scenario())).bug ?? null, null);
   await button(rules, BREAK).click();
   await choose(rules, 47);
   assert.ok(await button(rules, "See it happen").isDisabled());
-  assert.ok(await button(rules, "Switch it on in this run").isDisabled());
+  assert.ok(await button(rules, "Restart this run with it").isDisabled());
   assert.deepEqual(browser.errors, []);
 });
 
@@ -104,14 +104,22 @@ test("mistakes are found by their words, and arrows lead through them", async (t
   assert.deepEqual(browser.errors, []);
 });
 
-test("a mistake that only the end of a run shows is judged in the background", async (t) => {
+test("the demo of a mistake that only the judge finds stops at it, and so does its link", async (t) => {
   const { browser, page, rules } = await checks(t, "?seed=42&paused=1", BREAK);
-  await choose(rules, 28);
-  await rules.getByText("end-of-run check").waitFor();
+  await choose(rules, 50);
   await button(rules, "See it happen").click();
-  await tool(page, "Invariants");
-  await violation(page).waitFor({ timeout: SEARCH_MS });
-  await violation(page).getByText("end-of-run check").waitFor();
+  await button(page, "1 violation ahead").waitFor({ timeout: SEARCH_MS });
+  await button(page, /^Bug 50/).waitFor();
+  await button(page, "Show the moment").click();
+  await page.getByText("The end-of-run check found it").waitFor();
+  const { violation: found, digest } = await state(page);
+  await button(page, "Share").first().click();
+  const link = await page.locator(".link-text").inputValue();
+  await page.goto("about:blank");
+  await page.goto(link);
+  await page.getByText("The end-of-run check found it").waitFor({ timeout: SEARCH_MS });
+  const again = await state(page);
+  assert.deepEqual([again.violation, again.digest], [found, digest]);
   assert.deepEqual(browser.errors, []);
 });
 

@@ -48,6 +48,19 @@ test("what is changed is a part of the title, and can be changed there", async (
   await assertSound(page, browser);
 });
 
+test("a peer of the other run is described as it is there", async (t) => {
+  const { browser, page, other } = await compare(t);
+  await page.evaluate(() => window.raft.partition([[1], [2, 3, 4, 5]]));
+  await until(page, ({ peers }) => peers[0].term > 6);
+  await page.evaluate(() => window.raft.pause());
+  const peer = other.getByRole("button", { name: /^Peer 1/ });
+  const term = Number(/term (\d+)/.exec(await peer.getAttribute("aria-label"))[1]);
+  assert.ok(term < (await state(page)).peers[0].term);
+  await peer.click();
+  await page.locator(".context .selected-head").getByText(new RegExp(`term ${term}\\b`)).waitFor();
+  await assertSound(page, browser);
+});
+
 test("on a phone the two runs stand one above the other", async (t) => {
   const { browser, page, other } = await compare(t, { viewport: { width: 375, height: 667 } });
   const [own, beside] = await Promise.all([

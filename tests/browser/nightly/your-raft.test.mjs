@@ -100,6 +100,19 @@ flow("patterns are written beside the log, saved and loaded", async (page) => {
   assert.equal(await editor.inputValue(), `${PATTERN}\n# my draft`);
 });
 
+flow("a verdict goes with its log, also if the next one has the same name", async (page) => {
+  await drop(page, { "test.log": PLAIN_LOG.split("\n")[0] });
+  await page.getByRole("textbox", { name: "Patterns" }).fill(PATTERN);
+  await button(page, "Play the log").click();
+  await button(page, "No violations").waitFor();
+  await drop(page, { "test.log": PLAIN_LOG });
+  await button(page, "1 violation").waitFor();
+  await drop(page, { "test.log": PLAIN_LOG.split("\n")[0] });
+  await button(page, "No violations").waitFor();
+  await drop(page, { "test.log": "FAIL\traft [build failed]\n" });
+  await button(page, "No violations").waitFor({ state: "detached" });
+});
+
 flow("a pasted log is drawn by guessed patterns, and its lines stay with the recording", async (page) => {
   await button(await tool(page, "Your lab"), "Open a plain log").click();
   await page.getByRole("textbox", { name: "Paste a log here" }).fill(PLAIN_LOG);

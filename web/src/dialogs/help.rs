@@ -72,7 +72,7 @@ pub(super) fn Help(props: &DialogProps) -> Html {
             </div>
             <footer class="window-foot">
                 <p class="note">{ lang.nothing_leaves() }</p>
-                <a class="soft" href={site::contents()} target="_blank" rel="noopener">
+                <a class="soft" href={site::manual("contents.md", lang.into())} target="_blank" rel="noopener">
                     { lang.read_manual() }
                 </a>
                 <button class="soft" onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::About)))}>

@@ -10,6 +10,7 @@ use raft_sim::{
 
 use crate::i18n::Lang;
 use crate::model::connectivity::{Connectivity, cut_off, ways_back};
+use crate::model::narration::SECOND_CLIENT;
 use crate::model::selection::Selection;
 use crate::model::suggestions::{WRITE_EVERY_US, next_write};
 
@@ -96,7 +97,11 @@ pub(crate) fn of_client(world: &World, lang: Lang) -> Vec<AvailableAction> {
     let mut actions = ActionList::new(ActionGroup::Client);
     actions.add(true, lang.write_a_key(), vec![next_write(world)]);
     if let Command::Request { op, to, .. } = next_write(world) {
-        actions.add(true, lang.write_as_another(), vec![Command::Request { client: 1, op, to }]);
+        actions.add(
+            true,
+            lang.write_as_another(),
+            vec![Command::Request { client: SECOND_CLIENT, op, to }],
+        );
     }
     let writes = world.writes_every_us() > 0;
     let every_us = if writes { 0 } else { WRITE_EVERY_US };
@@ -421,7 +426,10 @@ mod tests {
             let actions = of_client(&world, Lang::En);
             apply(&mut world, &actions, label);
         }
-        assert_eq!(world.requests().map(|request| request.client).collect::<Vec<_>>(), [0, 1]);
+        assert_eq!(
+            world.requests().map(|request| request.client).collect::<Vec<_>>(),
+            [0, SECOND_CLIENT]
+        );
     }
 
     #[test]

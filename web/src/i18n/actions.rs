@@ -11,6 +11,7 @@ texts! {
     stop_writing { "Stop writing" "停止持续写入" }
     drop_all_like_this { "Drop all like this" "丢弃所有同类消息" }
     heal_network { "Heal the network" "恢复网络" }
+    second_client { "another client" "另一个客户端" }
     write_as_another { "Let another client write" "让另一个客户端写入" }
     group_noise { "Duplicate or delay" "重复或迟到" }
     group_role { "Role" "角色" }

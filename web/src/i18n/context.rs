@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use super::{Lang, say, texts};
-use crate::model::suggestions::Suggestion;
+use crate::model::suggestions::{LessonTopic, Suggestion};
 
 texts! {
     voted_for_itself {
@@ -46,7 +46,7 @@ texts! {
     never { "never" "从不" }
     entry_at(index: u64) { "entry {index}" "条目 {index}" }
     each_ms(ms: u64) { "every {ms} ms" "每 {ms} 毫秒" }
-    in_ms(ms: u64) { "in {ms} ms" "{ms} 毫秒后" }
+    in_time(span: &str) { "in {span}" "{span} 后" }
     held_back { "held back" "被扣住" }
 
     peer_follows(id: u64, leader: u64) { "Peer {id} follows peer {leader}" "节点 {id} 跟随节点 {leader}" }
@@ -82,7 +82,7 @@ texts! {
     }
     fact_half_within { "Median latency" "延迟中位数" }
     link_is_clogged { "Messages queue until it is unclogged." "消息等到链路疏通。" }
-    link_is_slow(ms: u64) { "A message takes up to {ms} ms." "一条消息最多需要 {ms} 毫秒。" }
+    link_is_slow(span: &str) { "A message takes up to {span}." "一条消息最多需要 {span}。" }
     link_is_lossy(percent: u32) { "{percent} % of the messages get lost." "{percent} % 的消息丢失。" }
     link_is_whole { "It is open in both directions." "链路双向连通。" }
     link_is_cut { "No message passes." "没有消息能通过。" }
@@ -93,11 +93,11 @@ texts! {
     entry_of_term(index: u64, term: u64) { "Entry {index} of term {term}" "任期 {term} 的条目 {index}" }
     entry_first { "A new leader begins with it, so that it can commit what is older." "新领导者以它开始，从而能提交更早的条目。" }
     entry_is_safe { "It is committed, so every later leader has it." "它已提交，所以之后的每个领导者都有它。" }
-    entry_is_superseded { "Another entry is committed at this index." "这个索引上已提交的是另一个条目。" }
-    entry_is_in_no_log { "It is not in the log of any running peer." "它不在任何运行中节点的日志里。" }
+    entry_is_superseded { "Other entries are committed in its place, so it never will be." "它的位置上已提交了别的条目，所以它永远不会被提交。" }
+    entry_is_in_no_log { "It is not in the log of any peer." "它不在任何节点的日志里。" }
     entry_waits {
-        "No running peer knows it as committed. That takes a majority for an entry of the leader's term, here or later in the log."
-        "没有运行中的节点知道它已提交。提交需要多数节点保存领导者本任期的条目：就是这一条，或其后的某一条。"
+        "It is not committed yet. That takes a majority for an entry of the leader's term, here or later in the log."
+        "它还没有提交。提交需要多数节点保存领导者本任期的条目：就是这一条，或其后的某一条。"
     }
     entry_asked_again {
         "The request was retried, or the network duplicated it. So it may be in the log twice."
@@ -110,6 +110,20 @@ texts! {
     stop_all { "All know of the commit" "所有节点都知道它已提交" }
     count_of(count: usize, all: usize) { "{count} of {all}" "{count} / {all}" }
 
+    violation_ahead(time: String) { "An invariant is violated later, at {time}." "稍后在 {time} 有不变式被违反。" }
+    violation_behind(time: String) { "An invariant was violated at {time}." "在 {time} 有不变式被违反。" }
+    found_by_judge {
+        "The end-of-run check found it. That check waits for the cluster, and may write ~alive, cut links and crash peers."
+        "这是运行结束时的检查发现的。该检查会等待集群恢复，还可能写入 ~alive、切断链路、让节点崩溃。"
+    }
+    two_runs_differ {
+        "The end-of-run check ran this scenario twice, and the runs differ. One run alone, like this one, looks healthy."
+        "运行结束时的检查把这个场景运行了两次，两次的过程不同。单独看任何一次（比如这一次）都没有异常。"
+    }
+    in_other_run {
+        "This is the other run. To act on both runs, select the same thing in this run."
+        "这里显示的是另一次运行。要操作两次运行，请在本次运行中选择同一对象。"
+    }
     facts_disagree { "These two facts disagree" "这两个事实互相矛盾" }
 }
 
@@ -145,6 +159,10 @@ impl Lang {
                 say!(self, "Write to peer {id}", "向节点 {id} 写入"),
                 say!(self, &"Does a reply come?", &"会有回复吗？"),
             ),
+            Suggestion::AskNewLeader(id) => (
+                say!(self, "Write to peer {id}", "向节点 {id} 写入"),
+                say!(self, &"It leads the newer term.", &"它是更新任期的领导者。"),
+            ),
             Suggestion::Write => (
                 self.write_a_key().into(),
                 say!(self, &"Follow it into every log.", &"跟着它进入每份日志。"),
@@ -161,8 +179,11 @@ impl Lang {
                 self.reload_the_page().into(),
                 say!(self, &"Does your write survive?", &"你的写入还在吗？"),
             ),
-            Suggestion::Lesson(_) => (
-                say!(self, "Take the lesson", "学习这一课"),
+            Suggestion::Lesson(topic) => (
+                match topic {
+                    LessonTopic::LeaderCrash => say!(self, "Lesson: a crash", "课程：崩溃"),
+                    LessonTopic::Partition => say!(self, "Lesson: a partition", "课程：网络分区"),
+                },
                 say!(self, &"It takes a few minutes.", &"只需几分钟。"),
             ),
         }

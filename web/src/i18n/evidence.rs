@@ -16,6 +16,18 @@ impl Wording for Lang {
         Self::peer(*self, id)
     }
 
+    fn peers(&self, ids: &[u64]) -> String {
+        if ids.is_empty() { say!(self, "none", "空") } else { Self::peers(*self, ids) }
+    }
+
+    fn peer_or_none(&self, id: u64) -> String {
+        if id == 0 { say!(self, "nobody", "无人") } else { Self::peer(*self, id) }
+    }
+
+    fn seconds(&self) -> &'static str {
+        say!(self, &"s", &"秒")
+    }
+
     fn entry(&self, id: EntryId) -> String {
         self.at(id)
     }
@@ -25,7 +37,10 @@ impl Wording for Lang {
     }
 
     fn reply(&self, reply: &Reply) -> String {
-        Self::reply(*self, reply)
+        match reply {
+            Reply::Value(Some(value)) => say!(self, "the value {value:?}", "值 {value:?}"),
+            _ => format!("“{}”", Self::reply(*self, reply)),
+        }
     }
 
     fn outcome(&self, outcome: Option<&Outcome>) -> String {
@@ -46,6 +61,10 @@ impl Wording for HexadecimalPeers {
         self.0.peer(Notation::Hexadecimal.name(id))
     }
 
+    fn peers(&self, ids: &[u64]) -> String {
+        self.0.list(&ids.iter().map(|id| self.peer(*id)).collect::<Vec<_>>())
+    }
+
     fn entry(&self, id: EntryId) -> String {
         self.0.at(id)
     }
@@ -62,6 +81,7 @@ macro_rules! evidence {
             }
 
             /// The same, with another wording of its values.
+            #[allow(unused_variables, reason = "a sentence leaves out its hashes")]
             pub(super) fn evidence_with(self, evidence: &Evidence, wording: &dyn Wording) -> String {
                 match (self, evidence) {
                     (Self::En, _) => evidence.in_english(wording),
@@ -170,7 +190,7 @@ evidence! {
     Follows { peer, leader } "{peer} 跟随{leader}"
     CommittedEarlier { entry } "条目 {entry} 在更早的任期已提交"
     LeaderLacksIt { term, last } "任期 {term} 的领导者没有它：日志末尾是 {last}"
-    DiskHasVote { peer, term, vote } "{peer} 的磁盘上任期是 {term}，选票给了 {vote}"
+    DiskHasVote { peer, term, vote } "{peer} 的磁盘上任期是 {term}，投票给{vote}"
     SendsVote { peer, term, candidate } "{peer} 把任期 {term} 的选票发给{candidate}"
     Voted { peer, candidate, term } "{peer} 在任期 {term} 投给了{candidate}"
     VoteForgotten {} "它忘记了这一点"
@@ -188,8 +208,10 @@ evidence! {
     HasTermAt { peer, term, index } "{peer} 在 {index} 处有任期 {term} 的条目"
     LogEnds { peer, last } "{peer} 的日志末尾是 {last}"
     Appends { entry } "它追加 {entry}"
-    LogHas { entry, data, previous_term } "有日志在任期 {previous_term} 之后是 {entry}（数据 {data}）"
-    PeerHas { peer, entry, data, previous_term } "{peer} 在任期 {previous_term} 之后是 {entry}（数据 {data}）"
+    LogHas { entry, data, previous_term } "另一份日志里，条目 {entry}接在任期 {previous_term} 的条目之后"
+    PeerHas { peer, entry, data, previous_term } "{peer} 的条目 {entry}却接在任期 {previous_term} 的条目之后"
+    LogHasCommand { entry, data, previous_term } "另一份日志的条目 {entry}是一条命令"
+    PeerHasOtherCommand { peer, entry, data, previous_term } "{peer} 的条目 {entry}却是另一条命令"
 
     HadTerm { peer, value } "{peer} 原来的任期是 {value}"
     HadCommit { peer, value } "{peer} 原来的提交索引是 {value}"
@@ -209,44 +231,43 @@ evidence! {
     DurableUpTo { peer, index } "{peer} 已持久化：条目到 {index}"
     StateSaysUpTo { index } "状态记录却说到 {index}"
     DurableState { peer, base, last, term, vote, applied }
-        "{peer} 已持久化：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
+        "{peer} 已持久化：{base} 之后到 {last} 的日志，任期 {term}，投票给{vote}，已应用 {applied}"
     StartsWithState { base, last, term, vote, applied }
-        "它启动时是：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
+        "它启动时是：{base} 之后到 {last} 的日志，任期 {term}，投票给{vote}，已应用 {applied}"
     DurableEntry { peer, entry } "{peer} 已持久化：条目 {entry}"
     StartsWithEntry { entry } "它启动时是：{entry}"
-    DurableLog { peer, last, term, vote } "{peer} 已持久化：日志到 {last}，任期 {term}，选票 {vote}"
-    LogInMemory { last, term, vote } "它没有要写的，而内存中是：日志到 {last}，任期 {term}，选票 {vote}"
+    DurableLog { peer, last, term, vote } "{peer} 已持久化：日志到 {last}，任期 {term}，投票给{vote}"
+    LogInMemory { last, term, vote } "它没有要写的，而内存中是：日志到 {last}，任期 {term}，投票给{vote}"
 
     CommitsOtherTerm { entry } "它提交 {entry}，而那是别的任期的条目"
     WasCommitted { entry } "条目 {entry} 已提交"
     HoldsForCommitted { peer, entry } "{peer} 认为 {entry} 已提交"
-    OnDisks { voters, holders } "投票者 {voters} 中磁盘上有它的是 {holders}"
-    OnDisksOfBoth { voters, holders, outgoing, outgoing_holders }
-        "投票者 {voters} 中磁盘上有它的是 {holders}，投票者 {outgoing} 中是 {outgoing_holders}"
+    OnDisks { voters, holders } "投票者是{voters}，而磁盘上有它的只有{holders}"
+    OnDisksOfBoth { voters, holders, outgoing, outgoing_holders } "新投票者（{voters}）中磁盘上有它的是{holders}；旧投票者（{outgoing}）中是{outgoing_holders}"
     Commits { peer, entry } "{peer} 提交 {entry}"
     HadAppliedUpTo { peer, index } "{peer} 已应用到 {index} 为止的全部条目"
     ItApplies { entry } "它应用 {entry}"
     NobodyCommittedAfter { last } "{last} 之后还没有任何条目已提交"
     Applies { peer, entry } "{peer} 应用 {entry}"
-    LoggedWith { entry, data } "条目 {entry} 记录的数据是 {data}"
-    AppliesWith { peer, data } "{peer} 应用它时数据是 {data}"
-    StateAfter { state, entry } "{entry} 之后有状态机是 {state}"
-    StateOf { peer, state } "{peer} 的是 {state}"
+    LoggedWith { entry, data } "条目 {entry}记录的是一条命令"
+    AppliesWith { peer, data } "{peer} 应用的却是另一条命令"
+    StateAfter { state, entry } "应用条目 {entry}之后，所有节点的键、值和会话必须相同"
+    StateOf { peer, state } "{peer} 应用了该条目，内容却不同"
 
     HasAppliedUpTo { peer, index } "{peer} 已应用到 {index} 为止的全部条目"
     MakesSnapshot { last } "它生成到 {last} 为止的快照"
     GoesBackToSnapshot { last } "它退回到 {last} 为止的快照"
     LastCommitted { last } "那时最后已提交的条目是 {last}"
     HasSnapshot { peer, last } "{peer} 有到 {last} 为止的快照"
-    StateWas { entry, state } "{entry} 之后状态机是 {state}"
-    ConfigurationWas { entry, members } "{entry} 之后成员配置是 {members}"
-    InSnapshot { peer, found } "在{peer} 的快照里却是 {found}"
+    StateWas { entry, state } "到条目 {entry}为止的快照，必须包含那时的键、值和会话"
+    ConfigurationWas { entry, members } "到条目 {entry}为止的快照，必须记录那时的投票者"
+    InSnapshot { peer, found } "{peer} 的快照里却不是这些"
     ChangePending { peer, index } "{peer} 在 {index} 处有未提交的成员变更"
     ProposesAnother { entry } "它又提议了另一个，作为 {entry}"
     NothingOfOwnTerm { peer, term } "{peer} 在自己的任期 {term} 还没有提交过条目"
     ProposesChange { entry } "它提议成员变更，作为 {entry}"
     OtherMembers { index } "别的节点在 {index} 处的成员不同"
-    HasMembers { peer, incoming, outgoing } "{peer} 有 {incoming} 和 {outgoing}"
+    HasMembers { peer, incoming, outgoing } "在{peer} 上，投票者是{incoming}，旧投票者是{outgoing}"
     MembersFrom { peer, index } "{peer} 的成员来自 {index} 处的条目"
     MembersKept { last } "那个条目已没有了，成员却保留着，日志末尾是 {last}"
     NoMajority { voters, peer, term } "{voters} 的多数派没有在任期 {term} 投给{peer}"
@@ -260,14 +281,13 @@ evidence! {
     AcknowledgedAsWritten {} "它却被确认为已写入"
     CommittedUpToEntry { last } "{last} 之后没有已提交的条目"
     AcknowledgedAs { request, entry } "请求 {request} 被确认为 {entry}"
-    TookEffect { sequence, client, index, reply }
-        "客户端 {client} 的第 {sequence} 个命令在 {index} 生效，回复 {reply}"
-    TakesEffectAgain { index, reply } "它在 {index} 再次生效，回复 {reply}"
-    IsAnswered { index, reply } "它在 {index} 得到的回复是 {reply}"
+    TookEffect { sequence, client, index, reply } "客户端 {client} 的第 {sequence} 个命令在索引 {index} 生效"
+    TakesEffectAgain { index, reply } "它在索引 {index} 再次生效"
+    IsAnswered { index, reply } "它在索引 {index} 得到了不同的回复"
     OwesNoAnswer { store, attempt, request } "{store} 不欠请求 {request} 第 {attempt} 次尝试的回复"
     AnswersOnceMore {} "它又回复了一次"
-    OwesAnswers { store, answers, request } "{store} 欠 {answers} 个回复，第一个是请求 {request}"
-    WillGive { answers } "它只会给出 {answers} 个"
+    OwesAnswers { store, answers, request } "{store} 还没有回复请求 {request}，共有 {answers} 个请求未回复"
+    WillGive { answers } "它将会回复的却是 {answers} 个"
 
     AnswerAfter { version, answer } "在条目 {version} 之后，回复是：{answer}"
     AnswerByLog { entry, answer } "按日志，条目 {entry} 的回复是：{answer}"
@@ -280,23 +300,29 @@ evidence! {
     AnswersForgotten { store, last, session } "{store} 却回复：会话 {session} 的第 {last} 个命令已执行过，其结果已不再保留"
     KeyShouldHold { version, key, value } "在条目 {version} 之后，键 {key} 的值是：{value}"
     KeyHolds { store, value } "在{store} 上它的值却是：{value}"
-    RunEndedWith { digest, events } "{events} 个事件之后摘要是 {digest}"
+    RunEndedWith { digest, events } "这个场景的一次运行在 {events} 个事件后结束"
+    RunEndedOtherwise { digest, events } "种子相同的第二次运行有 {events} 个事件，过程却不同"
+    KeyHoldsOnDisk { store, value } "在{store} 的磁盘上，它的值却是：{value}"
 
     NoOrder { reason } "{reason}"
 
-    HealedMustAgree { limit_us } "恢复后 {limit_us} 微秒内所有节点必须一致"
-    OthersMustAgree { limit_us, dead } "恢复后 {limit_us} 微秒内除 {dead} 外的节点必须一致"
+    HealedMustAgree { limit_us } "最后一个故障结束后 {limit_us}内，所有节点必须一致"
+    OthersMustAgree { limit_us, dead } "最后一个故障结束后 {limit_us}内，除{dead} 外的节点必须一致"
     OthersMustCampaign { peer } "{peer} 不断竞选却无法当选，必须有别的节点竞选"
     NobodyElseCampaigns {} "没有别的节点竞选"
     IsDown { peer } "{peer} 没有运行"
     NobodyLeads {} "没有领导者"
     SeveralLead { peers } "{peers} 都是领导者"
-    StandsElsewhere { peer, found, wanted } "{peer} 的领导者、任期、提交、应用和末尾索引是 {found}，而不是 {wanted}"
+    KnowsOtherLeader { peer, found, leader } "领导者是{leader}，{peer} 跟随的却是{found}"
+    IsInOtherTerm { peer, found, wanted } "{peer} 在任期 {found}，而领导者在任期 {wanted}"
+    HasOtherLastIndex { peer, found, wanted } "{peer} 的日志末尾索引是 {found}，而领导者的是 {wanted}"
+    HasOtherCommitIndex { peer, found, wanted } "{peer} 的日志已到索引 {wanted}，提交索引却是 {found}"
+    HasOtherAppliedIndex { peer, found, wanted } "{peer} 的提交索引是 {wanted}，应用索引却是 {found}"
     HasSomethingPending { peer } "{peer} 还有未完成的事"
     RequestIsOpen { request } "请求 {request} 还没有结束"
     AppliedTheSame { first, second } "{first} 和{second} 应用了相同的条目"
     OnlyOneHas { record } "却只有其中一个有 {record}"
-    WasWritten { value } "{value:?} 已写入"
+    WasWritten { value } "向恢复后的集群写入，已得到确认"
     ReadEnds { outcome } "一个读的结果：{outcome}"
     ReadSentOn { region } "一个读的结果：被拒绝，区域（region）{region} 的领导者是别的节点"
     ReadWithoutLeader {} "一个读的结果：被拒绝，未能及时找到领导者"
@@ -308,7 +334,7 @@ evidence! {
     NoSuchPeer { peer } "一个命令被拒绝：没有节点 {peer}"
     OnlyRecorded {} "一个命令被拒绝：已记录的内容无法更改"
     CommandRefused {} "一个命令被拒绝"
-    WasInTerm { peer, term, leader } "{peer} 在任期 {term}，领导者是 {leader}"
+    WasInTerm { peer, term, leader } "{peer} 在任期 {term}，领导者是{leader}"
     NeedMessages { heartbeats, followers, messages }
         "{heartbeats} 次心跳、{followers} 个跟随者需要 {messages} 条消息"
     MessagesSent { messages } "却发送了 {messages} 条"
@@ -320,10 +346,10 @@ evidence! {
     HasAfterTerm { peer, entry, term } "{peer} 的条目 {entry}接在任期 {term} 的条目之后"
     Removes { peer, entry } "{peer} 删除条目 {entry}"
     LeadsWithout { peer, term, entry } "{peer} 没有条目 {entry}，却赢得任期 {term}"
-    MissingOn { entry, peers } "节点 {peers} 没有条目 {entry}"
+    MissingOn { entry, peers } "{peers} 没有条目 {entry}"
     AppliesIndex { peer, index } "{peer} 应用条目 {index}"
     AppliesCommand { peer, index, command } "{peer} 把 {command:?} 作为条目 {index} 应用"
-    Healthy { peers } "节点 {peers} 从此都在运行且互相连通"
+    Healthy { peers } "{peers} 从此都在运行且互相连通"
     NoneOfThemLeads {} "它们之中仍然没有领导者"
     HasNotApplied { peer, command } "{peer} 仍未应用 {command:?}"
     LeadsAfterOthers { peer, term, others } "没有故障，{peer} 却在 {others} 次选举之后又赢得任期 {term}"

@@ -46,6 +46,7 @@ impl Selection {
             Self::Request(id) => lang.request_number(*id),
             Self::Link(a, b) => lang.link_title(*a, *b),
             Self::Client => lang.client().into(),
+            Self::InOtherRun(selected) => selected.name(lang),
         }
     }
 }

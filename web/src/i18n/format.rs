@@ -3,6 +3,7 @@
 use std::fmt;
 
 use raft_core::EntryId;
+use unicode_width::UnicodeWidthChar;
 
 use super::{Lang, say, texts};
 
@@ -26,6 +27,18 @@ impl fmt::Display for At {
 /// Displays microseconds as milliseconds. Omits the fraction if it is 0.
 pub(crate) struct Ms(pub(crate) u64);
 
+impl Ms {
+    /// Rounds down to whole milliseconds, or to tenths below 10 ms. One rack needs less than one.
+    pub(crate) fn rough(span_us: u64) -> Self {
+        let unit_us = match span_us {
+            ..100 => 1,
+            100..10_000 => 100,
+            _ => 1_000,
+        };
+        Self(span_us - span_us % unit_us)
+    }
+}
+
 impl fmt::Display for Ms {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (whole, rest) = (self.0 / 1_000, self.0 % 1_000);
@@ -43,6 +56,13 @@ pub(crate) fn capital(mut text: String) -> String {
         first.make_ascii_uppercase();
     }
     text
+}
+
+/// What separates `sentence` from the next one. A lesson may be in another language than the page,
+/// so the sentence decides: a full-width stop has its own space.
+pub(crate) fn gap_after(sentence: &str) -> &'static str {
+    let last = sentence.trim_end_matches(['”', '’', '*', '`']).chars().next_back();
+    if last.is_none_or(|sign| sign.width() == Some(2)) { "" } else { " " }
 }
 
 /// Formats a value in permille as a percentage: `12.5 %`.
@@ -122,6 +142,18 @@ mod tests {
         assert_eq!(Ms(12_000).to_string(), "12 ms");
         assert_eq!(Ms(12_500).to_string(), "12.5 ms");
         assert_eq!(Ms(12_345).to_string(), "12.345 ms");
+    }
+
+    #[test]
+    fn only_a_chinese_sentence_needs_no_space_after_it() {
+        let gaps = ["It leads.", "它是领导者。", "他说“好。”", ""].map(gap_after);
+        assert_eq!(gaps, [" ", "", "", ""]);
+    }
+
+    #[test]
+    fn a_short_span_is_not_rounded_to_nothing() {
+        let spans = [40, 270, 9_990, 12_345].map(|span_us| Ms::rough(span_us).0);
+        assert_eq!(spans, [40, 200, 9_900, 12_000]);
     }
 
     #[test]

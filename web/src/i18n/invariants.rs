@@ -4,7 +4,7 @@
 use raft_sim::internal::{Citation, InvariantRow};
 use raft_sim::{Invariant, Violation};
 
-use super::format::Ms;
+use super::format::format_ms;
 use super::{Lang, say};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,17 +57,17 @@ impl Lang {
     pub fn violation(self, violation: &Violation) -> ViolationWords {
         let Violation { invariant, at_us, peer, entry, evidence, .. } = violation;
         let InvariantWords { id, name, .. } = self.invariant(*invariant);
-        let at = Ms(*at_us);
+        let at = format_ms(*at_us) + say!(self, &" s", &" 秒");
         let headline = match peer {
             0 => say!(
                 self,
                 "Invariant violated at {at}: {name} ({id})",
-                "{at} 时不变式被违反：{name}（{id}）"
+                "{at}时不变式被违反：{name}（{id}）"
             ),
             _ => say!(
                 self,
                 "Peer {peer} violates an invariant at {at}: {name} ({id})",
-                "节点 {peer} 在 {at} 违反了不变式：{name}（{id}）"
+                "节点 {peer} 在 {at}时违反了不变式：{name}（{id}）"
             ),
         };
         let entry = entry.map(|id| self.at(id));

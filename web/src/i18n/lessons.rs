@@ -65,7 +65,6 @@ texts! {
     answers_label { "Answers" "选项" }
     your_guess { "your guess" "你的猜测" }
     right_answer { "right" "正确" }
-    between_sentences { " " "" }
     ask_why { "Why?" "为什么？" }
     why_forgotten { "This event is too old to explain here." "这个事件太早了，无法在这里解释。" }
     show_in_events { "Show it among all events" "在全部事件中查看" }

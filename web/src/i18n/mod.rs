@@ -84,7 +84,7 @@ use raft_sim::{TextStyle, say};
 
 pub use citation::Citation;
 pub use errors::InWords;
-pub(crate) use format::{Ms, capital, format_ms, grouped};
+pub(crate) use format::{Ms, capital, format_ms, gap_after, grouped};
 pub use invariants::{InvariantWords, ViolationWords};
 pub use messages::{Field, MessageWords};
 pub use settings::SettingWords;

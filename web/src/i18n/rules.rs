@@ -20,6 +20,7 @@ texts! {
     if_broken { "If not: " "否则：" }
     rule_holds { "holds" "成立" }
     rule_broken { "violated" "被违反" }
+    rule_breaks_later { "violated later" "稍后被违反" }
     rule_unjudged { "not checked yet" "尚未检查" }
     rule_not_owed { "not guaranteed in this run" "本次运行不作此保证" }
     rule_stopped { "not checked after the first violation" "未检查：另一条不变式先被违反" }
@@ -49,7 +50,7 @@ texts! {
     }
     judge_only { "Only the end-of-run check detects it." "只有运行结束时的检查才能发现。" }
     running_bug(what: &str) { "This run has an injected bug: {what}." "本次运行故意带有错误：{what}。" }
-    stop_bug { "Switch it off" "关闭它" }
+    stop_bug { "Restart without it" "去掉它并重新运行" }
 
     break_door(bugs: usize) { "{bugs} bugs that a Raft can have." "Raft 可能有的 {bugs} 种错误。" }
     search_door { "Run after run, until one fails." "一次次运行，直到有一次失败。" }
@@ -58,10 +59,9 @@ texts! {
     bugs_list { "Bugs" "错误" }
     no_such_bug { "No matching bugs." "没有符合的错误。" }
     see_it { "See it happen" "看它发生" }
-    try_it { "Switch it on in this run" "在本次运行中打开" }
+    try_it { "Restart this run with it" "带着它重新运行" }
     bug_facts(id: u32, rules: &str) { "Bug {id} · violates {rules}" "错误 {id} · 违反 {rules}" }
     bug_rare { "It shows up in only a few per cent of long runs: search for one." "一百次长运行中只有几次会出现：请用搜索查找。" }
-    bug_judged { "Only the end-of-run check detects it." "只有运行结束时的检查才能发现。" }
     bug_settings { "It requires different settings." "它需要与本次运行不同的设置。" }
     bug_missing(why: String) { "It cannot be switched on here: {why}." "这里无法打开：成员变更在条目应用之后才生效，而已应用的条目不会被删除。" }
 

@@ -168,16 +168,16 @@ texts! {
 
     cluster_unnamed(number: u64) { "Cluster {number}" "集群 {number}" }
     storage_persistent {
-        "The browser keeps saved clusters until you delete them"
-        "浏览器会一直保留保存的集群，直到你删除它们"
+        "The browser keeps saved clusters until you delete them."
+        "浏览器会一直保留保存的集群，直到你删除它们。"
     }
     storage_best_effort {
-        "The browser may delete saved clusters when it runs short of space or this page is not visited for long, and a private window forgets them when it closes. Export what matters"
-        "空间不足或长期未访问本页面时，浏览器可能删除保存的集群；隐私窗口关闭后会忘记它们。重要的集群请导出"
+        "The browser may delete saved clusters when it runs short of space or this page is not visited for long, and a private window forgets them when it closes. Export what matters."
+        "空间不足或长期未访问本页面时，浏览器可能删除保存的集群；隐私窗口关闭后会忘记它们。重要的集群请导出。"
     }
     storage_unknown {
-        "This browser does not say how long it keeps saved clusters. Export what matters"
-        "此浏览器不说明会保留保存的集群多久。重要的集群请导出"
+        "This browser does not say how long it keeps saved clusters. Export what matters."
+        "此浏览器不说明会保留保存的集群多久。重要的集群请导出。"
     }
     still_opening {
         "The browser has not opened the saved cluster yet. A large one takes a while. If it does not appear, a tab of this page that it has put to sleep may be in the way: switch to that tab, or close it. Until then this tab runs another cluster in memory"

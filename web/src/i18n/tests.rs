@@ -286,7 +286,7 @@ fn a_violation_names_peers_and_entries_as_the_page_does() {
     let entry = Some(raft_core::EntryId::new(2, 7));
     let violation = Violation::new(Invariant::VoteOnce, 1_500, 3, entry, evidence);
     let en = Lang::En.violation(&violation);
-    for part in ["Peer 3 ", "1.5 ms", Lang::En.invariant(Invariant::VoteOnce).name, "(I2)"] {
+    for part in ["Peer 3 ", "0.001 s", Lang::En.invariant(Invariant::VoteOnce).name, "(I2)"] {
         assert!(en.headline.contains(part), "{}", en.headline);
     }
     assert!(en.before.starts_with("peer 3 voted"), "{en:?}");

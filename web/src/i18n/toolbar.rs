@@ -1,6 +1,6 @@
 //! The toolbar, the names of the panels, the shortcuts, and the actions on a peer.
 
-use super::texts;
+use super::{Lang, say, texts};
 
 texts! {
     page_name { "Raft playground" "Raft 演练场" }
@@ -20,7 +20,8 @@ texts! {
     rules_hold_hint { "Raft's invariants are checked after every event" "每个事件之后都检查 Raft 的全部不变式" }
     all_rules_hold { "Invariants hold" "不变式成立" }
     disk_lost_data { "Untrusted disk" "有磁盘不可信" }
-    one_rule_broken { "1 violation" "1 处违规" }
+    fails_at_the_end { "Fails at the end" "最终检查未通过" }
+    other_run_violated { "Other run fails" "另一次运行违规" }
     saved { "saved" "已保存" }
     saved_hint { "Every peer's disk is kept by this browser. Closing the tab is a power cut" "浏览器保存每个节点的磁盘。关闭标签页等于断电" }
     memory_only { "memory only" "仅在内存" }
@@ -130,4 +131,16 @@ texts! {
     select_peer_first { "select a peer first" "请先选择一个节点" }
     select_message_first { "select a message in flight first" "请先选择一条在途消息" }
     nothing_to_do(what: String) { "That cannot be done: {what}" "无法执行：{what}" }
+}
+
+impl Lang {
+    /// Counts the violations on a branch. `ahead` of them come after the shown moment.
+    pub(crate) fn violations(self, count: usize, ahead: usize) -> String {
+        let noun = if count == 1 { "violation" } else { "violations" };
+        match ahead {
+            0 => say!(self, "{count} {noun}", "{count} 处违规"),
+            _ if ahead == count => say!(self, "{count} {noun} ahead", "稍后有 {count} 处违规"),
+            _ => say!(self, "{count} {noun}, {ahead} ahead", "{count} 处违规，{ahead} 处在稍后"),
+        }
+    }
 }

@@ -15,7 +15,6 @@ texts! {
     tool_patterns { "Open a plain log" "打开普通日志" }
     recorded_in(name: &str) { "in {name}" "（{name}）" }
     close_recording { "Close the recording" "关闭运行记录" }
-    rules_broken(count: usize) { "{count} violations" "{count} 处违规" }
     no_rule_broken { "No violations" "未发现违规" }
     no_rule_broken_hint {
         "Invariants are checked only if the recording has the required data"
@@ -106,6 +105,16 @@ texts! {
         "These patterns are guessed from your log. Each line below shows what it is taken to mean. Correct a pattern, or press + to add one."
         "这些模式是根据你的日志猜测的。下面每一行都注明了它被理解成什么。可以修改模式，或按 + 添加模式。"
     }
+    confirm_patterns {
+        "If the patterns still have the line “# Proposed from the log”, check them, delete that line, and play the log again."
+        "如果模式里还有“# 根据日志猜测”这一行，请核对模式，删除该行，然后重新播放日志。"
+    }
+    patterns_changed { "Patterns changed" "模式已修改" }
+    patterns_changed_hint {
+        "This run was read with the earlier patterns. Play the log again for a verdict."
+        "这次运行是按之前的模式读取的。请重新播放日志以得到结论。"
+    }
+    page_on_installing { "your-raft.md#1-get-raft-sim" "your-raft.md#1-获取-raft-sim" }
     paste_log { "Paste a log here" "把日志粘贴到这里" }
     paste_log_lead {
         "Paste what your Raft prints, or choose the file. The page guesses what the lines mean, and draws the run."

@@ -6,7 +6,7 @@ use raft_core::eraftpb::{ConfChangeType, Entry, EntryType};
 use raft_core::proto::raft_cmdpb::{RaftCmdRequest, Request};
 use raft_sim::{Op, World, abridged};
 
-use super::fitted_text::fitted_pair;
+use super::fitted_text::{fitted_pair, fitted_value};
 
 /// The number of characters that fit on a card.
 pub(crate) const CARD: usize = 9;
@@ -55,7 +55,7 @@ pub fn request_label(world: &World, request: u64) -> String {
 
 /// Returns the card text for the command of a recorded entry, or `?` if the command is unknown.
 pub fn command_text(command: Option<&str>) -> String {
-    shortened(command.map_or("?", |text| if text.is_empty() { NO_OP } else { text }), CARD)
+    fitted_value(command.map_or("?", |text| if text.is_empty() { NO_OP } else { text }), CARD)
 }
 
 /// Cuts `text` to at most `length` characters. A text that was cut ends with `…`.

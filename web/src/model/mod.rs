@@ -4,6 +4,7 @@ pub mod connectivity;
 pub(crate) mod console;
 pub(crate) mod draft_loss;
 pub mod entry_text;
+pub(crate) mod fact_peers;
 pub mod first_run;
 pub(crate) mod fitted_text;
 pub(crate) mod inside;

@@ -2,8 +2,8 @@
 //!
 //! A headline appears with its event. So in slow motion the run has to wait: it looks ahead on a
 //! copy of the world for the next event that changes the caption, and slows down just enough to
-//! arrive there when the words have been read. Each sentence of an explanation costs that time only
-//! once, and is not worth a picture that all but stands still for long.
+//! arrive there when the words have been read. It waits once for each headline. Each sentence of an
+//! explanation costs that time only once, and is not worth a picture that all but stands still for long.
 
 use raft_sim::{EventKind, Moment, World};
 
@@ -59,6 +59,8 @@ pub struct Reader {
     /// The times at which the headline of `shown`, and all of it, have been read.
     headline_read_ms: f64,
     read_ms: f64,
+    /// True if `read_ms` includes the explanation of `shown`.
+    is_awaited: bool,
     /// The last time at which the picture did not crawl.
     moved_ms: f64,
     /// The keys of the sentences that the run has waited for.
@@ -82,7 +84,7 @@ impl Reader {
             return false;
         }
         let old = std::mem::replace(&mut self.shown, words);
-        if self.now_ms >= self.read_ms {
+        if self.is_awaited && self.now_ms >= self.read_ms {
             let new: Vec<_> = old.sentences().filter(|it| !self.known.contains(&it.0)).collect();
             self.known.extend(new.into_iter().map(|(key, _)| key));
         }
@@ -90,10 +92,16 @@ impl Reader {
             let headline_ms = reading_ms(&self.shown.headline).max(HEADLINE_MS_MIN);
             self.headline_read_ms = self.now_ms + headline_ms;
         }
-        if (&old.headline, &old.explanation) != (&self.shown.headline, &self.shown.explanation) {
+        // Under one headline, the explanation may change with each message, as in a split vote.
+        let is_retold =
+            self.shown.wait == Wait::Everything && old.explanation != self.shown.explanation;
+        if old.headline != self.shown.headline || is_retold {
             let new = self.shown.sentences().filter(|(key, _)| !self.known.contains(key));
             let explanation_ms: f64 = new.map(|(_, sentence)| reading_ms(sentence)).sum();
             self.read_ms = self.headline_read_ms.max(self.now_ms) + explanation_ms;
+            self.is_awaited = true;
+        } else if old.explanation != self.shown.explanation {
+            (self.read_ms, self.is_awaited) = (self.headline_read_ms, false);
         }
         self.captions += 1;
         self.last_us = None;

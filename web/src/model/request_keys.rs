@@ -2,7 +2,7 @@
 
 use raft_core::EntryId;
 use raft_sim::internal::{Proposal, attempts_of};
-use raft_sim::{Op, Request, World, abridged};
+use raft_sim::{Op, Request, World};
 
 pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
     match op {
@@ -12,19 +12,6 @@ pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
         Op::Batch { ops } => Box::new(ops.iter().flat_map(keys_of)),
         _ => Box::new(std::iter::empty()),
     }
-}
-
-/// Returns the latest request that writes this key and value, and was sent by `until_us`.
-pub fn request_of<'a>(
-    world: &'a World,
-    (key, value): &(String, String),
-    until_us: Option<u64>,
-) -> Option<&'a Request> {
-    let asks = |request: &&Request| {
-        matches!(&request.op, Op::Put { key: k, value: v } if k == key && abridged(v) == **value)
-            && until_us.is_none_or(|until_us| request.invoked_us <= until_us)
-    };
-    world.requests().rev().find(asks)
 }
 
 /// The entries that leaders have made of a request.

@@ -21,6 +21,8 @@ pub enum Selection {
     Link(u64, u64),
     /// The clients.
     Client,
+    /// Something in the second run of a comparison. The panels of the own run ignore it.
+    InOtherRun(Rc<Self>),
 }
 
 impl Selection {

@@ -6,7 +6,7 @@ use raft_sim::Node;
 use super::entry_text::{LABEL, entry_text_within};
 use super::fitted_text::{columns_of, fitted_pair, fitted_value};
 use super::key_writes::{command_of, named_write};
-use super::replicas::Replica;
+use super::replicas::{FAMILY, Replica};
 
 /// The number of characters that fit under a peer.
 const LENGTH: usize = 14;
@@ -37,12 +37,9 @@ impl StoredKeys {
     /// Empty for a peer that does not run.
     pub fn of(node: &Node) -> Self {
         let Some(peer) = node.peer() else { return Self::default() };
-        // User keys sort after the store's internal keys.
-        let from = key_layout::data("default", b"");
-        let pairs = node.disk().kv.range(&from, &[0xff]).filter_map(|(key, value)| {
-            let (_, key) = key_layout::user_key(key)?;
-            Some(fitted_pair(key, "=", value, LENGTH))
-        });
+        let (start, end) = key_layout::family(FAMILY);
+        let pairs = node.disk().kv.range(&start, &end);
+        let pairs = pairs.map(|(key, value)| fitted_pair(&key[start.len()..], "=", value, LENGTH));
         let pairs: Vec<String> = pairs.take(4).collect();
         let all = pairs.join(" ");
         if columns_of(&all) <= LENGTH {

@@ -1,13 +1,18 @@
-//! Finds the store of a peer, and the peers that vote.
+//! Finds the store of a peer, the members of the cluster, and the peers that vote.
 
-use crate::model::peer_label::peer_name;
-
+use std::borrow::Cow;
 use std::sync::Arc;
 
+use raft_core::proto::metapb::{self, PeerRole, Region};
+use raft_core::proto::raft_serverpb::{PeerState, RegionLocalState};
 use raft_core::rules::VoteVerdict;
 use raft_core::{Event, Ignored, Rejected};
+use raft_kv::key_layout;
 use raft_sim::internal::PeerName;
-use raft_sim::{HappeningKind, Node, World};
+use raft_sim::internal::inside::REGION;
+use raft_sim::{HappeningKind, Node, World, sorting};
+
+use crate::model::peer_label::peer_name;
 
 /// Returns the id of the store that holds `peer`. The page shows store ids, because a peer that is
 /// removed and added again gets a new peer id.
@@ -55,6 +60,42 @@ pub fn named_by_stores(world: &World, event: &Event) -> Event {
 pub fn happening_by_stores(world: &World, what: &HappeningKind) -> HappeningKind {
     let HappeningKind::Inside { peer, event } = what else { return what.clone() };
     HappeningKind::Inside { peer: *peer, event: Arc::new(named_by_stores(world, event)) }
+}
+
+/// The stores of the voters and learners, in order. A spare machine is no member, and neither is
+/// that of a removed peer. A peer that is down stays one.
+pub fn members(world: &World) -> Vec<u64> {
+    match world.recording() {
+        Some(_) => world.nodes().map(|(id, _)| id).collect(),
+        None => stores_of_members(world, |_| true),
+    }
+}
+
+/// The members that are not learners.
+pub fn voting_members(world: &World) -> Vec<u64> {
+    stores_of_members(world, |member| member.role() != PeerRole::Learner)
+}
+
+/// Asks the machine that has applied the latest membership change.
+fn stores_of_members(world: &World, is_wanted: fn(&metapb::Peer) -> bool) -> Vec<u64> {
+    let regions = world.nodes().filter_map(|(_, node)| region_of(node));
+    // A new peer knows the epoch before its snapshot tells it the members.
+    let regions = regions.filter(|region| !region.peers.is_empty());
+    let latest = regions.max_by_key(|region| region.region_epoch.map(|epoch| epoch.conf_ver));
+    let members = latest.iter().flat_map(|region| &region.peers).filter(|it| is_wanted(it));
+    let mut stores: Vec<u64> = members.map(|member| member.store_id).collect();
+    sorting::sort(&mut stores);
+    stores
+}
+
+/// Reads the disk of a peer that does not run.
+fn region_of(node: &Node) -> Option<Cow<'_, Region>> {
+    if let Some(peer) = node.peer() {
+        return Some(Cow::Borrowed(peer.region()));
+    }
+    let state = node.disk().kv.get_message::<RegionLocalState>(&key_layout::region_state(REGION));
+    let state = state.ok()?.filter(|state| state.state() != PeerState::Tombstone)?;
+    state.region.map(Cow::Owned)
 }
 
 /// Returns the stores of the voters, as the peer on `store` knows them. If no peer runs on `store`,

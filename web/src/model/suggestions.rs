@@ -3,7 +3,7 @@
 use raft_sim::{Command, Op, World, sorting};
 
 use super::simulation::Simulation;
-use super::stores::{hearing, voters};
+use super::stores::{hearing, members, voters, voting_members};
 
 /// The interval between two automatic writes.
 pub const WRITE_EVERY_US: u64 = 250_000;
@@ -22,20 +22,37 @@ pub enum Suggestion {
     /// Reload the page, which is a power cut for a saved cluster.
     Reload,
     Restart(u64),
-    /// Cut the leader and one follower off from the others.
+    /// Cut the leader off, with one follower if the others are still a majority then.
     Cut {
-        apart: [u64; 2],
+        apart: Vec<u64>,
     },
     Heal,
     /// Send a write to the peer that still considers itself the leader.
     AskOldLeader(u64),
+    /// Send a write to the leader that the majority has elected meanwhile.
+    AskNewLeader(u64),
     Write,
     /// Let a client write one key after the other.
     KeepWriting,
     /// Open the inside of the leader.
     LookInside,
-    /// A lesson of the gallery, by its name in links.
-    Lesson(&'static str),
+    Lesson(LessonTopic),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LessonTopic {
+    LeaderCrash,
+    Partition,
+}
+
+impl LessonTopic {
+    /// The name of the lesson in links.
+    pub fn id(self) -> &'static str {
+        match self {
+            Self::LeaderCrash => "leader-crash",
+            Self::Partition => "partition",
+        }
+    }
 }
 
 impl Suggestion {
@@ -48,6 +65,9 @@ impl Suggestion {
         }
         if !cards.iter().any(|card| matches!(card, Self::Write | Self::AskOldLeader(_))) {
             cards.insert(2, Self::Write);
+        }
+        if let (Self::Heal, [_, .., newest]) = (&cards[0], &leaders(world)[..]) {
+            cards.insert(2, Self::AskNewLeader(*newest));
         }
         // During an experiment, the cards only say how it can go on.
         if matches!(cards[1], Self::Cut { .. }) {
@@ -62,14 +82,14 @@ impl Suggestion {
 
     /// Three suggestions that fit the present state of the cluster.
     pub fn of(world: &World) -> [Self; 3] {
-        let up: Vec<u64> =
-            world.nodes().filter(|(_, node)| node.peer().is_some()).map(|(id, _)| id).collect();
+        let mut up = members(world);
+        up.retain(|id| world.role(*id).is_some());
         let down = world.nodes().find(|(_, node)| !node.is_up()).map(|(id, _)| id);
         let leaders = leaders(world);
         if is_cut(world) {
             // The leader with the lower term does not know yet that it was replaced.
             let ask = leaders.first().copied().map_or(Self::Write, Self::AskOldLeader);
-            return [Self::Heal, ask, Self::Lesson("partition")];
+            return [Self::Heal, ask, Self::Lesson(LessonTopic::Partition)];
         }
         let leader = leaders.last().copied();
         if let Some(down) = down {
@@ -82,21 +102,27 @@ impl Suggestion {
                 Some(next) => Self::AskOldLeader(next),
                 None => Self::Write,
             };
-            return [Self::Restart(down), crash, Self::Lesson("leader-crash")];
+            return [Self::Restart(down), crash, Self::Lesson(LessonTopic::LeaderCrash)];
         }
         let first = leader.or_else(|| up.first().copied()).unwrap_or(1);
-        let other = neighbour(world, first);
-        if world.nodes().count() <= 2 {
+        let voters = voting_members(world).len();
+        if voters <= 2 {
             // No peer could replace the leader, and neither side of a cut would be a majority.
-            return [Self::Lesson("leader-crash"), Self::Lesson("partition"), Self::Write];
+            return [
+                Self::Lesson(LessonTopic::LeaderCrash),
+                Self::Lesson(LessonTopic::Partition),
+                Self::Write,
+            ];
         }
         let crash = leader.map_or(Self::AwaitLeader, Self::CrashLeader);
-        [crash, Self::Cut { apart: [first, other] }, Self::Write]
+        let apart = if voters < 5 { vec![first] } else { vec![first, neighbour(world, first)] };
+        [crash, Self::Cut { apart }, Self::Write]
     }
 
     /// The question with which the story ends, while all five peers run.
     fn after_story(world: &World) -> Option<Self> {
-        let is_whole = world.nodes().count() == 5 && world.nodes().all(|(_, node)| node.is_up());
+        let is_whole =
+            members(world) == [1, 2, 3, 4, 5] && world.nodes().all(|(_, node)| node.is_up());
         let leader = world.leader().filter(|_| is_whole && !is_cut(world))?;
         Some(Self::CrashThree([0, 1, 2].map(|step| (leader - 1 + step) % 5 + 1)))
     }
@@ -116,13 +142,13 @@ impl Suggestion {
         match *self {
             Self::CrashLeader(peer) | Self::CrashAnother(peer) => one(Command::Crash { peer }),
             Self::Restart(peer) => one(Command::Restart { peer }),
-            Self::Cut { apart } => {
+            Self::Cut { ref apart } => {
                 let others = world.nodes().map(|(id, _)| id).filter(|id| !apart.contains(id));
-                one(Command::Partition { groups: vec![apart.to_vec(), others.collect()] })
+                one(Command::Partition { groups: vec![apart.clone(), others.collect()] })
             }
             Self::Heal => one(Command::Heal),
             Self::Write => one(next_write(world)),
-            Self::AskOldLeader(to) => match next_write(world) {
+            Self::AskOldLeader(to) | Self::AskNewLeader(to) => match next_write(world) {
                 Command::Request { client, op, .. } => {
                     one(Command::Request { client, op, to: Some(to) })
                 }

@@ -8,7 +8,7 @@ use raft_core::EntryId;
 use raft_core::eraftpb::MessageType::{
     self, MsgAppend, MsgAppendResponse, MsgHeartbeat, MsgReadIndex, MsgReadIndexResp, MsgSnapshot,
 };
-use raft_sim::internal::{ReplyKind, rules_out};
+use raft_sim::internal::{ReplyKind, committed_term, rules_out};
 use raft_sim::timeline::{FlightRow, Mark, MarkKind, Tape, Timeline};
 use raft_sim::{EventKind, Op, World, sorting};
 
@@ -16,6 +16,7 @@ use crate::model::fitted_text::{short_key, short_line, short_value};
 use crate::model::narration::{Narration, Quorum};
 use crate::model::request_keys::{proposals_of, request_of_entry};
 use crate::model::selection::Selection;
+use crate::model::stores::members;
 
 /// If no request was answered in the time window, `Way::of` looks for one that was answered at most
 /// this long ago.
@@ -247,11 +248,24 @@ impl Way {
     }
 }
 
+/// What has become of an entry by the shown moment, and when it was committed, if this run has
+/// seen that.
+pub(crate) fn fate_of_entry(timeline: &Timeline, id: EntryId) -> (Ending, Option<u64>) {
+    let world = timeline.world();
+    let commit = commit_of(timeline.tape(), world, id.index);
+    let ending = ending_of(world, id, commit);
+    let is_seen = ending == Ending::Done && id.term > Narration::inherited_term(world);
+    (ending, commit.filter(|_| is_seen).map(|mark| mark.at_us))
+}
+
 /// `commit` is the first commit of the entry's index, which may have been that of another entry.
 fn ending_of(world: &World, id: EntryId, commit: Option<&Mark>) -> Ending {
     let mut logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
     if logs.any(|log| log.committed() >= id.index && log.holds(id)) {
         return Ending::Done;
+    }
+    if let Some(term) = committed_term(world, id.index) {
+        return if term == id.term { Ending::Done } else { Ending::Failed };
     }
     if world.nodes().any(|(_, node)| rules_out(node, id)) {
         return Ending::Failed;
@@ -342,7 +356,7 @@ fn first_copies(
 ) -> BTreeSet<u64> {
     let leader = world.node(commit.peer.into()).and_then(|node| node.peer());
     let voters = leader.map(|peer| peer.raft().tracker().conf_state().voters.len());
-    let others = voters.unwrap_or_else(|| world.nodes().count()) / 2;
+    let others = voters.unwrap_or_else(|| members(world).len()) / 2;
     let arrived = |flight: &&FlightRow| {
         (1..=commit.event).contains(&flight.settled_in) && !flight.fate.is_lost()
     };

@@ -38,8 +38,11 @@ pub(crate) fn Rail(props: &RailProps) -> Html {
     let writes = session.shows_code_editor() && open.is_none();
     html! {
         <nav class="rail" aria-label={lang.rail()}>
-            { tool(Icon::Store, Tool::Store) }
-            { tool(Icon::Faults, Tool::Faults) }
+            // Live play has its console and its faults on the screen already.
+            if !session.is_live() {
+                { tool(Icon::Store, Tool::Store) }
+                { tool(Icon::Faults, Tool::Faults) }
+            }
             { tool(Icon::Clock, Tool::History) }
             if *has_diagram { { tool(Icon::Diagram, Tool::Diagram) } }
             <hr />

@@ -1,22 +1,34 @@
 //! What is published beside the page: its manual, and the repository if the build knew it.
 
+use raft_sim::TextStyle;
 use web_sys::window;
 
-/// The address of a page of the manual. `page` is the name of a file in `docs/`, perhaps with a
-/// fragment, such as `rules.md#quorum`.
-pub(crate) fn manual(page: &str) -> String {
-    format!("manual/{}", page.replace(".md", ".html"))
-}
+/// The files in `docs/zh/`.
+const TRANSLATED: [&str; 10] = [
+    "contents.md",
+    "faq.md",
+    "install.md",
+    "key-value.md",
+    "peers.md",
+    "stress.md",
+    "tinykv.md",
+    "troubleshooting.md",
+    "verdicts.md",
+    "your-raft.md",
+];
 
-/// The address of the manual's table of contents.
-pub(crate) fn contents() -> String {
-    manual("contents.md")
+/// The address of a page of the manual, in the reader's language if it exists in that. `page` is the
+/// name of a file in `docs/`, perhaps with a fragment of that version, such as `rules.md#quorum`.
+pub(crate) fn manual(page: &str, style: TextStyle) -> String {
+    let is_chinese =
+        style == TextStyle::Chinese && TRANSLATED.iter().any(|it| page.starts_with(it));
+    format!("manual/{}", page.replace(".md", if is_chinese { ".zh.html" } else { ".html" }))
 }
 
 /// The address of a file of the repository. None if the page cannot show it.
-pub(crate) fn source(path: &str) -> Option<String> {
+pub(crate) fn source(path: &str, style: TextStyle) -> Option<String> {
     match path.strip_prefix("docs/") {
-        Some(page) => Some(manual(page)),
+        Some(page) => Some(manual(page, style)),
         None => Some(format!("{}/blob/HEAD/{path}", repository()?)),
     }
 }
@@ -42,4 +54,18 @@ fn repository() -> Option<String> {
 
 fn attribute(name: &str) -> Option<String> {
     window()?.document()?.document_element()?.get_attribute(name)
+}
+
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_chinese_link_leads_to_the_translation_wherever_there_is_one() {
+        let docs = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
+        for name in docs.read_dir().unwrap().map(|file| file.unwrap().file_name()) {
+            let link = manual(name.to_str().unwrap(), TextStyle::Chinese);
+            assert_eq!(link.ends_with(".zh.html"), docs.join("zh").join(&name).exists(), "{link}");
+        }
+    }
 }

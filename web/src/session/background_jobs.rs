@@ -7,13 +7,15 @@
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use raft_sim::internal::settled_us;
-use raft_sim::search::{BugSearchSettings, FailingRun, RunVerdict};
+use raft_sim::search::{BugSearchSettings, RunVerdict};
 use raft_sim::timeline::comparison::{Comparison, SettingChange};
 use raft_sim::timeline::{Timeline, TimelineError};
-use raft_sim::{Moment, Scenario, SharedRun, World};
+use raft_sim::{Moment, Scenario};
 
+use super::failures::JudgedLink;
 use crate::model::search_progress::SearchProgress;
+use crate::model::simulation::Simulation;
+use crate::model::violations::ChecksView;
 use crate::model::worker_tasks::{JobFailure, WorkerEvent, WorkerTask};
 use crate::platform::animation_frame::now_ms;
 use crate::platform::worker::{self, WorkerHandle};
@@ -21,12 +23,6 @@ use crate::session::{Session, SessionAction};
 
 /// Time limit of the second run in one frame, in milliseconds.
 const COMPARE_MS: f64 = 5.0;
-/// A bug demo starts this long before the violation.
-const LEAD_US: u64 = 1_000_000;
-/// The speed of a bug demo, in virtual seconds per second.
-const SLOW: f64 = 0.25;
-/// Limit of events for finding a violation on the page's own thread.
-const PREVIEW_EVENTS_MAX: u64 = 200_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum VerdictState {
@@ -45,6 +41,9 @@ pub(crate) struct BackgroundJobs {
     /// The branch that is judged, and how many commands it had.
     judged: Cell<(u64, usize)>,
     judge: RefCell<Option<WorkerHandle>>,
+    /// Judges the failing run that is about to be opened.
+    pub(super) opener: RefCell<Option<WorkerHandle>>,
+    pub(super) judged_link: Cell<Option<JudgedLink>>,
     compare: RefCell<Option<Comparison>>,
 }
 
@@ -56,6 +55,10 @@ impl BackgroundJobs {
     /// The verdict on the present run.
     pub(crate) fn verdict(&self) -> Option<VerdictState> {
         self.verdict.borrow().clone()
+    }
+
+    pub(crate) fn is_opening_failure(&self) -> bool {
+        self.opener.borrow().is_some()
     }
 
     pub(crate) fn is_comparing(&self) -> bool {
@@ -70,6 +73,7 @@ impl BackgroundJobs {
     /// Drops the verdict and the second run, which belong to the previous run.
     pub(crate) fn clear_run(&self) {
         *self.compare.borrow_mut() = None;
+        self.judged_link.take();
         *self.verdict.borrow_mut() = None;
         *self.judge.borrow_mut() = None;
     }
@@ -95,7 +99,25 @@ impl BackgroundJobs {
 }
 
 fn branch_and_commands(timeline: &Timeline) -> (u64, usize) {
-    (timeline.branch().id(), timeline.head_world().scenario().commands.len())
+    (timeline.branch().id(), timeline.branch().commands().count())
+}
+
+impl Session {
+    /// Reads the one verdict on the shown run.
+    pub(crate) fn read_checks<T>(&self, read: impl FnOnce(&ChecksView<'_>) -> T) -> T {
+        let (verdict, compare) = (self.jobs.verdict.borrow(), self.jobs.compare.borrow());
+        let judged = match &*verdict {
+            Some(VerdictState::Judged(judged)) => Some(judged),
+            _ => None,
+        };
+        self.read(|simulation| {
+            let mut checks = ChecksView::of(simulation, judged);
+            checks.is_other_run_broken =
+                compare.as_ref().is_some_and(|other| !other.world().violations().is_empty());
+            checks.is_outdated = self.are_patterns_newer();
+            read(&checks)
+        })
+    }
 }
 
 /// Starts a second run with one setting changed, or ends it.
@@ -119,97 +141,68 @@ pub(crate) fn set_comparison(
     Ok(())
 }
 
-/// Opens a run that shows a bug. It starts shortly before the violation, at a low speed. If a plain
-/// replay shows no violation, also starts the judge.
-pub(crate) fn open_bug_demo(
-    session: &Rc<Session>,
-    scenario: &Scenario,
-) -> Result<(), TimelineError> {
-    let broken_us = find_violation_us(scenario);
-    let at_us = broken_us.unwrap_or_else(|| settled_us(scenario));
-    let moment = Moment { events: u64::MAX, at_us: at_us.saturating_sub(LEAD_US) };
-    session.act(SessionAction::Open(Box::new(shared_at(scenario.clone(), moment))))?;
-    session.act(SessionAction::SetSpeed(SLOW))?;
-    session.act(SessionAction::SetRunning(true))?;
-    if broken_us.is_none() {
-        start_verdict(session, scenario);
-    }
-    Ok(())
-}
-
 /// Runs the present scenario from its start, with another bug or none.
 pub(crate) fn restart_with_bug(
     session: &Rc<Session>,
     bug: Option<u32>,
 ) -> Result<(), TimelineError> {
-    let mut scenario = session.read(|simulation| simulation.timeline().scenario());
+    let mut scenario = session.read(Simulation::given_scenario);
     scenario.bug = bug;
     session.act(SessionAction::NewRun(Box::new(scenario)))
 }
 
-/// Opens a failing run at its violation. If only the judge detects the violation, opens the run at
-/// its end and starts the judge.
-pub(crate) fn open_failing_run(
-    session: &Rc<Session>,
-    found: &FailingRun,
-) -> Result<(), TimelineError> {
-    let FailingRun { scenario, finding, alone, .. } = found;
-    let at_us = if *alone { finding.at_us } else { settled_us(scenario) };
-    let moment = Moment { events: u64::MAX, at_us };
-    session.act(SessionAction::Open(Box::new(shared_at(scenario.clone(), moment))))?;
-    if !alone {
-        start_verdict(session, scenario);
-    }
-    Ok(())
-}
-
-fn shared_at(scenario: Scenario, moment: Moment) -> SharedRun {
-    SharedRun { moment: Some(moment), ..SharedRun::from(scenario) }
-}
-
-/// Returns the time at which the run breaks an invariant. None if no invariant breaks within
-/// [`PREVIEW_EVENTS_MAX`] events.
-fn find_violation_us(scenario: &Scenario) -> Option<u64> {
-    let mut world = World::new(scenario).ok()?;
-    let end_us = settled_us(scenario);
-    while world.events_handled() < PREVIEW_EVENTS_MAX && world.now_us() <= end_us && world.step() {}
-    world.violation().map(|violation| violation.at_us)
-}
-
-/// Checks a run in a worker.
+/// Asks the judge for its verdict on the shown branch.
 pub(crate) fn start_verdict(session: &Rc<Session>, scenario: &Scenario) {
     let jobs = session.jobs();
     jobs.judged.set(session.read(|simulation| branch_and_commands(simulation.timeline())));
     *jobs.verdict.borrow_mut() = Some(VerdictState::Waiting);
-    let task = serde_json::to_string(&WorkerTask::Judge(Box::new(scenario.clone())));
-    let heard = session_callback(session, |session, verdict| {
-        worker::end_later(&session.jobs().judge);
-        // The verdict may have been dropped meanwhile.
-        if session.jobs().verdict() == Some(VerdictState::Waiting) {
-            *session.jobs().verdict.borrow_mut() = Some(verdict);
-            session.mark_changed();
-        }
+    ask_judge(
+        session,
+        scenario,
+        |jobs| &jobs.judge,
+        |session, verdict| {
+            // The verdict may have been dropped meanwhile.
+            if session.jobs().verdict() == Some(VerdictState::Waiting) {
+                let verdict = verdict.map_or_else(VerdictState::Failed, VerdictState::Judged);
+                *session.jobs().verdict.borrow_mut() = Some(verdict);
+            }
+        },
+    );
+}
+
+/// Judges a scenario in a worker, which replaces the one in `slot`.
+pub(super) fn ask_judge(
+    session: &Rc<Session>,
+    scenario: &Scenario,
+    slot: fn(&BackgroundJobs) -> &RefCell<Option<WorkerHandle>>,
+    hear: impl Fn(&Rc<Session>, Result<RunVerdict, JobFailure>) + 'static,
+) {
+    let heard = session_callback(session, move |session, verdict| {
+        worker::end_later(slot(session.jobs()));
+        hear(session, verdict);
+        session.mark_changed();
     });
-    let failed = heard.clone();
+    let (failed, not_started) = (heard.clone(), heard.clone());
     let on_news = move |text: String| {
         heard(match raft_sim::from_json(&text) {
-            Ok(WorkerEvent::Judged(judged)) => VerdictState::Judged(judged),
-            Ok(WorkerEvent::Refused(why)) => VerdictState::Failed(JobFailure::Worker(why)),
-            _ => VerdictState::Failed(JobFailure::Worker(text)),
+            Ok(WorkerEvent::Judged(judged)) => Ok(judged),
+            Ok(WorkerEvent::Refused(why)) => Err(JobFailure::Worker(why)),
+            _ => Err(JobFailure::Worker(text)),
         });
     };
-    let on_failure = move |why| failed(VerdictState::Failed(JobFailure::Worker(why)));
+    let on_failure = move |why| failed(Err(JobFailure::Worker(why)));
     // Unlike a worker's text, the typed error can be told in the user's language.
     let started = (scenario.validate().map_err(JobFailure::Refused))
         .and_then(|()| WorkerHandle::start(on_news, on_failure).map_err(JobFailure::Worker));
     match started {
-        Ok(background) => {
-            background.post(&task.unwrap_or_default());
-            *jobs.judge.borrow_mut() = Some(background);
+        Ok(worker) => {
+            let task = serde_json::to_string(&WorkerTask::Judge(Box::new(scenario.clone())));
+            worker.post(&task.unwrap_or_default());
+            *slot(session.jobs()).borrow_mut() = Some(worker);
+            session.mark_changed();
         }
-        Err(why) => *jobs.verdict.borrow_mut() = Some(VerdictState::Failed(why)),
+        Err(why) => not_started(Err(why)),
     }
-    session.mark_changed();
 }
 
 /// Starts a bug search, and cancels the previous search.

@@ -12,6 +12,7 @@ use super::notices::{Notice, NoticeKind};
 use super::{Session, random_seed};
 use crate::model::first_run::{first_run, new_scenario};
 use crate::model::simulation::Simulation;
+use crate::model::stores::members;
 use crate::platform::animation_frame::now_ms;
 use crate::platform::kept::Kept;
 use crate::platform::wait;
@@ -400,7 +401,7 @@ impl Session {
         let Some(writer) = self.saved_cluster.writer().filter(|_| self.saves(cluster)) else {
             return;
         };
-        let peers = self.with_saved_run(|run| run.world().nodes().count());
+        let peers = self.with_saved_run(|run| members(run.world()).len());
         // The entry is only information for the user, so an error does not matter.
         let noted = ClusterList::default()
             .record_use(cluster, peers as u64, writer.bytes(), unix_time_ms())

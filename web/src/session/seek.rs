@@ -16,6 +16,9 @@ impl Session {
     /// Runs towards the target while `in_time` returns true, so that a long run does not block the
     /// page.
     pub(super) fn continue_seek(&self, moment: Moment, in_time: impl Fn() -> bool) -> bool {
+        if self.jobs.judged_link.get().is_some() {
+            return false;
+        }
         let mut simulation = self.simulation.borrow_mut();
         let timeline = simulation.timeline_mut();
         if timeline.run_until(moment.at_us, in_time) || timeline.world().violation().is_some() {
@@ -93,6 +96,11 @@ impl Session {
             SessionAction::GoToPresent => timeline.go_to(timeline.head()),
             SessionAction::GoToTime(at_us) => timeline.go_to_time(at_us),
             SessionAction::GoToEvent(number) => timeline.go_to_event(number),
+            SessionAction::GoToViolation(moment) if moment.events > timeline.head().events => {
+                // The judge has reported it, and the run has not got that far yet.
+                self.seek_target.set(Some(moment));
+            }
+            SessionAction::GoToViolation(moment) => timeline.go_to_event(moment.events),
             SessionAction::GoToOutcome(moment) => simulation.go_to_outcome(moment),
             SessionAction::Fork => timeline.fork()?,
             SessionAction::SwitchBranch(id) => timeline.switch(id)?,

@@ -2,6 +2,7 @@
 
 mod actions;
 mod cards;
+mod demos;
 mod inside;
 mod oracle;
 mod outcomes;
@@ -18,13 +19,13 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex;
 use std::thread;
 
-use self::oracle::Oracle;
+use self::oracle::{Oracle, Panels};
 use self::visit::Visit;
 use crate::i18n::Lang;
 use crate::model::narration::{Caption, Claim, Election, Log, Outlook};
 
 /// What the random visits must meet, so that the test cannot pass for lack of cases.
-const OUTCOMES: [&str; 24] = [
+const OUTCOMES: [&str; 27] = [
     "a lost election",
     "a vote refused for an older log",
     "a retry",
@@ -49,6 +50,9 @@ const OUTCOMES: [&str; 24] = [
     "the open request is the subject",
     "a crash tells the fate",
     "a write survives",
+    "several writes",
+    "a committed entry that no running peer has",
+    "a cut leaves the others a majority",
 ];
 
 /// Holds these visits against the oracle, on all cores. Returns how often each claim was made.
@@ -58,8 +62,9 @@ fn check_visits(seeds: std::ops::Range<u64>) -> BTreeMap<String, u64> {
     let work = || {
         for seed in std::iter::from_fn(|| seeds.lock().unwrap().next()) {
             let mut visit = Visit::of(seed);
-            let mut oracle =
-                Oracle::of(&visit.simulation.timeline().scenario(), &visit.captions, &visit.ways);
+            let scenario = visit.simulation.timeline().scenario();
+            let mut oracle = Oracle::of(&scenario, &visit.captions, &visit.ways, &visit.panels);
+            oracle.faults.append(&mut visit.faults);
             // A failed assertion has printed its message. The other visits still run.
             let inside =
                 catch_unwind(AssertUnwindSafe(|| inside::look_inside(&mut visit.simulation)));
@@ -139,7 +144,7 @@ fn the_oracle_notices_a_wrong_caption_and_one_that_is_shown_too_long() {
     let faults_with = |change: &mut dyn FnMut(&mut Caption)| {
         let mut captions = visit.captions.clone();
         captions.iter_mut().for_each(|(_, caption)| change(caption));
-        Oracle::of(&scenario, &captions, &[]).faults.len()
+        Oracle::of(&scenario, &captions, &[], &[]).faults.len()
     };
     assert_eq!(faults_with(&mut |_| ()), 0);
     assert_ne!(faults_with(&mut |it| it.why.push(Outlook::NoMajority.into())), 0);
@@ -153,7 +158,17 @@ fn the_oracle_notices_a_wrong_caption_and_one_that_is_shown_too_long() {
     for (_, way) in &mut ways {
         way.flights.pop_last();
     }
-    assert_ne!(Oracle::of(&scenario, &visit.captions, &ways).faults.len(), 0);
+    assert_ne!(Oracle::of(&scenario, &visit.captions, &ways, &[]).faults.len(), 0);
+    let faults_of_panels = |change: fn(&mut Panels)| {
+        let mut panels = visit.panels.clone();
+        panels.iter_mut().for_each(|(_, panels)| change(panels));
+        Oracle::of(&scenario, &visit.captions, &[], &panels).faults.len()
+    };
+    assert_ne!(faults_of_panels(|it| it.header.peers += 1), 0);
+    assert_ne!(
+        faults_of_panels(|it| it.entries.iter_mut().for_each(|it| it.1.is_committed = true)),
+        0
+    );
     let mut first_campaign: Option<Caption> = None;
     let mut stays = |caption: &mut Caption| match (&first_campaign, &caption.what) {
         (Some(first), _) => *caption = first.clone(),

@@ -99,3 +99,15 @@ fn a_reloaded_cluster_soon_commits_again() {
     println!("seconds from a reload to the first commit: {times:?}");
     assert!(times[times.len() / 2] < 15.0, "{times:?}");
 }
+
+#[test]
+fn a_split_vote_is_waited_for_once_although_its_explanation_changes() {
+    let mut first = Viewer { frame_ms: 50.0, ..Viewer::new() };
+    first.skip(1_500_000);
+    let mut viewer = first.reloaded_for(6);
+    viewer.watch_for(22.0);
+    let same = viewer.shown.chunk_by(|a, b| a.words.headline == b.words.headline);
+    let split = same.max_by_key(|all| all.len()).unwrap();
+    let stood_ms: f64 = split.iter().map(|it| it.stood_ms).sum();
+    assert!(split.len() > 2 && stood_ms < 6_000.0, "{stood_ms}{}", viewer.transcript());
+}

@@ -62,10 +62,16 @@ impl Viewer {
     }
 
     pub(super) fn reloaded(&self) -> Self {
+        self.reloaded_for(1 + self.world().now_us() % 16)
+    }
+
+    /// The cluster after so many reloads. Their number seeds its election timeouts.
+    pub(super) fn reloaded_for(&self, epoch: u64) -> Self {
         let mut stored = self.simulation.stored_data();
-        stored.position.epoch = 1 + self.world().now_us() % 16;
-        let loaded = Simulation::load(&stored, true).unwrap().unwrap();
-        Self { lang: self.lang, frame_ms: self.frame_ms, ..Self::of(loaded.world().scenario()) }
+        stored.position.epoch = epoch;
+        let mut simulation = Simulation::load(&stored, true).unwrap().unwrap();
+        simulation.playback_mut().start_slow_motion();
+        Self { simulation, lang: self.lang, frame_ms: self.frame_ms, ..Self::new() }
     }
 
     pub(super) fn world(&self) -> &World {

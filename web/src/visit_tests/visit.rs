@@ -1,10 +1,12 @@
 //! A visitor who pokes at random: with the page's own menus, its cards, and its player.
 
+use raft_core::EntryId;
 use raft_sim::{
     Command, DiskFault, FilterAction, FlightFault, LinkFault, Links, MemberChange, MessageFilter,
     MessageKind, Op, Role, Scenario, Settings, Span, World,
 };
 
+use super::oracle::Panels;
 use super::table::OpenTable;
 use crate::explain::available_actions::{self as actions, ActionGroup, AvailableAction};
 use crate::i18n::Lang;
@@ -23,6 +25,12 @@ pub(super) struct Visit {
     pub(super) captions: Vec<(u64, Caption)>,
     /// What the diagram would have highlighted at the same moments.
     pub(super) ways: Vec<(u64, Way)>,
+    /// What the header and the panels would have shown.
+    pub(super) panels: Vec<(u64, Panels)>,
+    /// Where the views have contradicted each other, on any branch.
+    pub(super) faults: Vec<String>,
+    /// Each entry that was once the last of a log, the oldest first.
+    entries: Vec<EntryId>,
     /// Set for a visitor who works with their own keys, and looks at the table instead of the captions.
     pub(super) table: Option<OpenTable>,
     random: u64,
@@ -42,6 +50,9 @@ impl Visit {
             simulation,
             captions: Vec::new(),
             ways: Vec::new(),
+            panels: Vec::new(),
+            faults: Vec::new(),
+            entries: Vec::new(),
             random: seed,
             breaks_disks: seed.is_multiple_of(5),
         }
@@ -93,6 +104,28 @@ impl Visit {
         self.captions.retain(|(at, _)| *at <= events);
         self.captions.push((events, caption));
         self.look_at_diagram();
+        self.look_at_panels();
+    }
+
+    /// Selects the oldest entry, the newest, and one in between.
+    fn look_at_panels(&mut self) {
+        let world = self.simulation.world();
+        let logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
+        for last in logs.filter_map(|log| Some(EntryId::of(&log.all_entries().ok()?.pop()?))) {
+            if !self.entries.contains(&last) {
+                self.entries.push(last);
+            }
+        }
+        let (events, count) = (world.events_handled(), self.entries.len());
+        let places = [0, usize::try_from(events).unwrap() % count.max(1), count.saturating_sub(1)];
+        let selected: Vec<_> =
+            places.iter().filter_map(|at| self.entries.get(*at)).copied().collect();
+        let seed = world.scenario().seed;
+        let panels = Panels::of(&mut self.simulation, &selected);
+        self.faults
+            .extend(panels.faults.iter().map(|it| format!("seed {seed}, event {events}: {it}")));
+        self.panels.retain(|(at, _)| *at < events);
+        self.panels.push((events, panels));
     }
 
     /// Selects nothing, the last request, and the last entry of each log.

@@ -174,7 +174,7 @@ fn causes(effect: &Effect, panel: &PanelProps) -> Html {
 fn source(why: &Reasoning, lang: Lang) -> Html {
     let Reasoning { section, rule, function, source, .. } = why;
     let name = rule.unwrap_or_else(|| lang.source());
-    let link = source.as_ref().map(|source| match site::source(source) {
+    let link = source.as_ref().map(|source| match site::source(source, lang.into()) {
         Some(href) => {
             html! { <a {href} target="_blank" rel="noopener" title={lang.rule_hint()}>{ name }</a> }
         }

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::term_class;
 use crate::i18n::Lang;
+use crate::model::fitted_text::columns_of;
 
 /// The head of the table. `saved` names the columns before the entries, and `answer` the one after.
 pub(crate) fn index_row(
@@ -25,7 +26,8 @@ pub(crate) fn index_row(
     }
 }
 
-/// An entry in the colour of its term.
+/// An entry in the colour of its term. The style sheet makes the whole `text` fit, up to the room of a
+/// card, so that neither the screen nor an exported picture cuts it again.
 pub(crate) fn log_entry(
     term: u64,
     is_filled: bool,
@@ -35,5 +37,5 @@ pub(crate) fn log_entry(
 ) -> Html {
     let class =
         classes!("entry", term_class(term), if is_filled { "committed" } else { "stored" }, marks);
-    html! { <span {class}>if shows_term { <b>{ term }</b> }<span>{ text }</span></span> }
+    html! { <span {class} data-columns={columns_of(text).to_string()}>if shows_term { <b>{ term }</b> }<span>{ text }</span></span> }
 }

@@ -116,6 +116,7 @@ pub(super) fn captions(project: &Project) -> Result<Outcome> {
         "what_if",
         "rearranged",
         "every_caption",
+        "every_demo",
         "--nocapture",
     ]))
 }

@@ -67,7 +67,7 @@ pub(super) const STEPS: &[Step] = &[
     long("long-core", "run the core's MIT, fuzz and replay tests with more seeds", long::core),
     long("long-core-mutants", "check that the core's quick tests catch every unlisted mutant", long::core_mutants).needs(&[&GIT]),
     long("long-native", "run TinyKV, kill and power-loss tests with more seeds; full-size and blind bug tests", long::native),
-    long("long-captions", "test 100,000 typed logs, 20,000 rearranged log files, and the captions of 2,000 visits", long::captions),
+    long("long-captions", "test 100,000 typed logs, 20,000 rearranged log files, and the captions and panels of 2,000 visits", long::captions),
     long("long-solutions", "test the correct JavaScript solutions with more seeds", long::solutions),
     long("long-stages", "check that each mutant of two JavaScript Rafts fails a stage or is listed as correct", long::stages),
     long("long-node", "test real servers (100,000 requests, rolling upgrades) and 20,000 simulated clusters", long::nodes),

@@ -13,6 +13,7 @@ use super::{
 };
 use crate::invariants::evidence::{Evidence, Peer as EvidencePeer};
 use crate::invariants::{Invariant, Violation};
+use crate::judge::world_copy::{FailedCheck, WorldCopy};
 use crate::scenario::command::Command;
 use crate::scenario::faults::{LinkFault, Links};
 use crate::scenario::nemesis::LATE_MAX_US;
@@ -65,7 +66,7 @@ pub(in crate::judge) fn campaigns_despite_stale_candidate(
 /// L2 in the state that the faults have left: the voters with the best logs stay down.
 pub(in crate::judge) struct HealWithoutBest {
     /// A copy of the world at the heal.
-    world: World,
+    copy: WorldCopy,
     /// The [`epoch`] of all voters at the heal.
     epoch: u64,
     dead: Vec<u64>,
@@ -86,22 +87,25 @@ impl HealWithoutBest {
         sorting::sort_by_key(&mut dead, |&voter| Reverse(last_entry(world, voter)));
         let rest = dead.split_off((dead.len() - 1) / 2);
         let terms_differ = rest.iter().any(|&voter| world.term(voter) != world.term(rest[0]));
-        terms_differ.then(|| Self { world: world.copy_without_past(), epoch, dead })
+        terms_differ.then(|| Self { copy: WorldCopy::of(world), epoch, dead })
     }
 
-    pub(in crate::judge) fn check(self) -> Result<(), Violation> {
-        let Self { mut world, epoch, dead } = self;
-        let voters_before = voters(&world);
-        world.start_regular_client(0);
-        let Err(violation) = majority_suffices(&mut world, &dead) else { return Ok(()) };
+    pub(in crate::judge) fn check(self) -> Result<(), FailedCheck> {
+        let Self { mut copy, epoch, dead } = self;
+        let voters_before = voters(&copy.world);
+        let checked = copy.check(|world| {
+            world.silence_regular_client();
+            majority_suffices(world, &dead).map(drop)
+        });
+        let (Err(failed), world) = (checked, copy.world) else { return Ok(()) };
         // After a change of the members, the peers that are up may be no majority. The change may
         // have removed all earlier voters that were up, so other stores are asked, too.
         let has_changed =
             |&voter: &u64| peer(&world, voter).is_some_and(|peer| !is_at(peer, epoch));
         let mut peers = world.nodes().filter_map(|(_, node)| node.peer());
-        let is_excused = violation.invariant == Invariant::MajorityProgress
+        let is_excused = failed.violation.invariant == Invariant::MajorityProgress
             && (voters_before.iter().any(has_changed) || peers.any(|it| self::epoch(it) > epoch));
-        if is_excused { Ok(()) } else { Err(violation) }
+        if is_excused { Ok(()) } else { Err(failed) }
     }
 }
 

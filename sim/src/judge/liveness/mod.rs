@@ -15,11 +15,12 @@ use raft_core::proto::metapb::{self, PeerRole};
 use raft_core::{RaftLog, StateRole};
 use raft_kv::{Key, Peer, key_layout};
 
-use crate::invariants::evidence::{Evidence, Peer as EvidencePeer, PeerNumber, Peers, Standing};
+use crate::invariants::evidence::{Duration, Evidence, Peer as EvidencePeer, PeerNumber, Peers};
 use crate::invariants::{Invariant, Violation};
 use crate::scenario::command::Command;
 use crate::scenario::faults::{LinkFault, Links};
 use crate::scenario::outcome::{NO_LEADER, Outcome, Reply};
+use crate::scenario::values::abridged;
 use crate::scenario::{Op, Reads, ScenarioError};
 use crate::world::World;
 use crate::world::hardware::node::{EventBuffer, Node, REGION};
@@ -271,6 +272,7 @@ fn agrees_and_serves(
             limit_us = limit_us.max(self::limit_us(world, &alive(world, dead), lowest_applied));
         }
         if world.now_us() >= start_us + limit_us {
+            let limit_us = Duration(limit_us);
             let owed = if dead.is_empty() {
                 Evidence::HealedMustAgree { limit_us }
             } else {
@@ -300,7 +302,11 @@ fn check_same_state(world: &World, alive: &[u64]) -> Result<(), Violation> {
     let [expected, found] = [model, peer].map(|peer| state_of(peer).collect::<Vec<_>>());
     let other = found.iter().find(|record| !expected.contains(record));
     let other = other.or_else(|| expected.iter().find(|record| !found.contains(record)));
-    let record = other.map(|(key, value)| format!("{key:?} = {value:?}")).unwrap_or_default();
+    let describe = |(key, value): &(&Key, &Bytes)| match key_layout::user_key(key) {
+        Some((_, key)) => format!("{} = {:?}", abridged(key), abridged(value)),
+        None => format!("session {}", key_layout::session_client(key).unwrap_or_default()),
+    };
+    let record = other.map(describe).unwrap_or_default();
     let before = Evidence::AppliedTheSame { first: EvidencePeer(first), second: EvidencePeer(id) };
     let now = Evidence::OnlyOneHas { record };
     Err(violation(world, Invariant::StateMachineSafety, id, before, now))
@@ -335,26 +341,15 @@ fn disagreement(world: &World, alive: &[u64]) -> Option<(u64, Evidence)> {
     }
     let leads = |peer: &Peer<EventBuffer>| peer.raft().role() == StateRole::Leader;
     let leaders: Vec<_> = peers(world, alive).filter(|(_, peer)| leads(peer)).collect();
-    let &[(_, first)] = leaders.as_slice() else {
+    let &[(leader, first)] = leaders.as_slice() else {
         let ids: Vec<_> = leaders.iter().map(|(id, _)| *id).collect();
         let none = ids.is_empty();
         let several = Evidence::SeveralLead { peers: Peers(ids) };
         return Some((0, if none { Evidence::NobodyLeads {} } else { several }));
     };
-    let (leader, term) = (first.raft().id(), first.raft().term());
-    let last = first.raft().log().last_index();
-    let wanted = Standing { leader, term, commit: last, applied: last, last };
     for (id, peer) in peers(world, alive) {
-        let (raft, log) = (peer.raft(), peer.raft().log());
-        let found = Standing {
-            leader: raft.leader(),
-            term: raft.term(),
-            commit: log.committed(),
-            applied: log.applied(),
-            last: log.last_index(),
-        };
-        if found != wanted {
-            return Some((id, Evidence::StandsElsewhere { peer: EvidencePeer(id), found, wanted }));
+        if let Some(difference) = difference((id, peer), (leader, first)) {
+            return Some((id, difference));
         }
         if peer.waiting() > 0 || world.node(id).is_some_and(Node::is_writing) {
             return Some((id, Evidence::HasSomethingPending { peer: EvidencePeer(id) }));
@@ -362,6 +357,29 @@ fn disagreement(world: &World, alive: &[u64]) -> Option<(u64, Evidence)> {
     }
     let open = world.requests().find(|request| request.outcome.is_none())?;
     Some((0, Evidence::RequestIsOpen { request: open.id }))
+}
+
+/// The first field in which a peer is not level with the leader. Both come with their stores.
+fn difference(
+    (store, peer): (u64, &Peer<EventBuffer>),
+    (leader_store, leader): (u64, &Peer<EventBuffer>),
+) -> Option<Evidence> {
+    let (raft, log, leader) = (peer.raft(), peer.raft().log(), leader.raft());
+    let (peer, wanted) = (EvidencePeer(store), leader.log().last_index());
+    Some(if raft.term() != leader.term() {
+        Evidence::IsInOtherTerm { peer, found: raft.term(), wanted: leader.term() }
+    } else if raft.leader() != leader.id() {
+        let (found, leader) = (PeerNumber(raft.leader()), EvidencePeer(leader_store));
+        Evidence::KnowsOtherLeader { peer, found, leader }
+    } else if log.last_index() != wanted {
+        Evidence::HasOtherLastIndex { peer, found: log.last_index(), wanted }
+    } else if log.committed() != wanted {
+        Evidence::HasOtherCommitIndex { peer, found: log.committed(), wanted }
+    } else if log.applied() != wanted {
+        Evidence::HasOtherAppliedIndex { peer, found: log.applied(), wanted }
+    } else {
+        return None;
+    })
 }
 
 /// Checks that a write succeeds and reaches every peer, and that a read on any peer then returns
@@ -471,7 +489,7 @@ fn ask(
 fn apply(world: &mut World, invariant: Invariant, command: Command) -> Result<(), Violation> {
     if let Err(error) = world.apply(command) {
         let now = match error {
-            ScenarioError::NoPeer(id) => Evidence::NoSuchPeer { peer: PeerNumber(id) },
+            ScenarioError::NoPeer(id) => Evidence::NoSuchPeer { peer: id },
             ScenarioError::Recorded => Evidence::OnlyRecorded {},
             // The judge's own commands are otherwise always valid.
             _ => Evidence::CommandRefused {},
@@ -523,7 +541,7 @@ mod tests {
     fn a_refused_command_is_evidence_that_names_the_peer() {
         let mut world = World::new(&Scenario::new(1)).unwrap();
         let violation = majority_suffices(&mut world, &[9]).unwrap_err();
-        assert_eq!(violation.evidence[1], Evidence::NoSuchPeer { peer: PeerNumber(9) });
+        assert_eq!(violation.evidence[1], Evidence::NoSuchPeer { peer: 9 });
         assert!(violation.now.contains("peer 9"), "{violation}");
     }
 

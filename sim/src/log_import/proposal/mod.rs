@@ -22,7 +22,7 @@ mod words;
 use self::draft::Draft;
 use self::words::Vocabulary;
 use super::exported::as_lines;
-use super::patterns::PROPOSED;
+use super::patterns::{PROPOSED, marks_proposal};
 use super::{Patterns, etcd_sentences, plain_log};
 use crate::go_test::output_of_event;
 use crate::input::colour::without_colours;
@@ -65,7 +65,7 @@ pub fn propose_patterns(logs: &[(&str, &str)]) -> Option<String> {
 
 /// Returns true for a comment that [`propose_patterns`] has written.
 pub fn is_proposal_comment(line: &str) -> bool {
-    line == PROPOSED || line == OF_ETCD || line.starts_with(TAKEN_BACK)
+    marks_proposal(line) || line == OF_ETCD || line.starts_with(TAKEN_BACK)
 }
 
 /// A pattern for one line, as the start for its author.

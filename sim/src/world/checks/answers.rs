@@ -48,6 +48,14 @@ impl AnswerCheck {
     }
 }
 
+/// Makes a world with an injected bug stop at a wrong reply, as the judge's world does. A correct
+/// cluster is spared the cost.
+pub fn compare_answers_if_buggy(world: &mut World) {
+    if world.scenario().bug.is_some() {
+        world.compare_answers();
+    }
+}
+
 impl World {
     /// From now on, compares every answer with the answer that a reference store computes from the
     /// log.
@@ -155,8 +163,9 @@ impl World {
                 let version = state.ok()??.applied_index;
                 Some((version, reference.difference(kv, version)?))
             };
+            let is_on_disk = in_memory.is_none();
             let (version, difference) = in_memory.or_else(on_disk)?;
-            Some((store, lost(store, version, &difference)?))
+            Some((store, lost(store, version, &difference, is_on_disk)?))
         })
     }
 }
@@ -225,12 +234,21 @@ fn replies(responses: &[Response]) -> Replies {
 }
 
 /// Builds the violation for a key whose value differs from the reference store.
-fn lost(store: u64, version: u64, difference: &Difference) -> Option<BrokenInvariant> {
+fn lost(
+    store: u64,
+    version: u64,
+    difference: &Difference,
+    is_on_disk: bool,
+) -> Option<BrokenInvariant> {
     let Difference { key, expected, found } = difference;
     let value =
         |value: &Option<bytes::Bytes>| value.as_ref().map(|value| format!("{:?}", abridged(value)));
     let key = String::from_utf8_lossy(key).into_owned();
     let before = Evidence::KeyShouldHold { version, key, value: value(expected) };
-    let now = Evidence::KeyHolds { store: Peer(store), value: value(found) };
+    let (store, value) = (Peer(store), value(found));
+    let now = match is_on_disk {
+        true => Evidence::KeyHoldsOnDisk { store, value },
+        false => Evidence::KeyHolds { store, value },
+    };
     BrokenInvariant::new(Invariant::AcknowledgedWrites, before, now)
 }

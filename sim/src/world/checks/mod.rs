@@ -11,7 +11,7 @@
 //! | `answers.rs` | compares answers and stored data with the reference store |
 //! | `history.rs` | collects what clients saw, for the linearizability checker |
 
-pub(super) mod answers;
+pub(crate) mod answers;
 pub(super) mod history;
 pub(super) mod observe;
 pub(crate) mod reference_store;

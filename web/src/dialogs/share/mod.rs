@@ -20,7 +20,7 @@ pub(super) use self::puzzle::ShareAttempt;
 pub(super) use self::recording::share_recording;
 use super::DialogProps;
 use crate::i18n::{Lang, format_ms};
-use crate::model::simulation::Simulation;
+use crate::model::simulation::{JUDGED, Simulation};
 use crate::panels::lesson_view::plain_logs;
 use crate::platform::files::save;
 use crate::platform::url;
@@ -97,7 +97,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     html! {
         <>
             <div class="window-body share" tabindex="0">
-                <p class="lead">{ lang.share_lead() }{ " " }{ lang.share_holds_all() }</p>
+                if link.is_ok() { <p class="lead">{ lang.share_lead() }{ lang.word_gap() }{ lang.share_holds_all() }</p> }
                 { match &*link {
                     Ok(link) => link_box(link, lang, &said),
                     Err(error) => html! {
@@ -107,7 +107,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
                         </div>
                     },
                 } }
-                if let Some(moment) = shared.moment.filter(|_| earlier.is_some()) {
+                if let Some(moment) = shared.moment.filter(|_| earlier.is_some() && link.is_ok()) {
                     <p class="hint">{ lang.share_moment(&format_ms(moment.at_us)) }</p>
                 }
                 if earlier.is_some() && link.is_ok() {
@@ -116,7 +116,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
                         { lang.share_earlier() }
                     </label>
                 }
-                if panel.session.shows_lesson() { <p class="hint">{ lang.share_step() }</p> }
+                if panel.session.shows_lesson() && link.is_ok() { <p class="hint">{ lang.share_step() }</p> }
                 <h3>{ lang.share_otherwise() }</h3>
                 <div class="tiles">
                     { tile(Icon::Share, lang.share_file(), lang.share_file_hint(), save_run) }
@@ -216,7 +216,11 @@ fn save_trace(props: &ShareProps, said: &UseStateHandle<Html>) -> Callback<Mouse
     let (session, said, lang) = (Rc::clone(&panel.session), said.clone(), panel.lang);
     Callback::from(move |event: MouseEvent| {
         let Some(button) = event.target_dyn_into::<Element>() else { return };
-        let (shared, said) = (session.shared(view.clone()), said.clone());
+        let (mut shared, said) = (session.shared(view.clone()), said.clone());
+        if shared.view.remove(JUDGED).is_some() {
+            // A trace is verified by a replay alone, so it needs the judge's commands.
+            shared.scenario = session.read(|now| now.timeline().scenario());
+        }
         said.set(lang.writing_trace().into());
         wasm_bindgen_futures::spawn_local(async move {
             match trace(&shared, frame_yielder(button)).await {

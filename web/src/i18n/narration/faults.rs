@@ -16,8 +16,10 @@ impl Lang {
         match claim {
             Fault::Begins { peers: 1 } => say!(self, "One peer starts.", "一个节点启动。"),
             Fault::Begins { peers } => say!(self, "{peers} peers start without a leader.", "{peers} 个节点启动，还没有领导者。"),
-            Fault::Restored { disks: 1 } => say!(self, "Power cut: the disk is restored from IndexedDB.", "断电：磁盘已从 IndexedDB 恢复。"),
-            Fault::Restored { disks } => say!(self, "Power cut: {disks} disks are restored from IndexedDB.", "断电：{disks} 个磁盘已从 IndexedDB 恢复。"),
+            Fault::Restored { disks: 1, is_reload: false } => say!(self, "One peer starts from its disk.", "一个节点从它的磁盘启动。"),
+            Fault::Restored { disks, is_reload: false } => say!(self, "{disks} peers start from their disks.", "{disks} 个节点从各自的磁盘启动。"),
+            Fault::Restored { disks: 1, .. } => say!(self, "Power cut: the disk is restored from IndexedDB.", "断电：磁盘已从 IndexedDB 恢复。"),
+            Fault::Restored { disks, .. } => say!(self, "Power cut: {disks} disks are restored from IndexedDB.", "断电：{disks} 个磁盘已从 IndexedDB 恢复。"),
             Fault::RolesAreNotSaved => say!(self, "Leaving a cluster cuts its power. Terms, votes, logs and keys are back; who led was not saved.", "离开集群就等于给它断电。任期、投票、日志和键都回来了；谁是领导者没有保存。"),
             Fault::Crashed { peers, leader: Some(peer) } if peers.len() == 1 => say!(self, "The leader, peer {peer}, crashed.", "领导者节点 {peer} 崩溃了。"),
             Fault::Crashed { peers, .. } => {

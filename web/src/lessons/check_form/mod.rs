@@ -167,6 +167,9 @@ pub(crate) fn highlight(
             Highlight::Entry { peer, index: *index }
         }
         Selection::Link(from, to) => Highlight::Link { from: *from, to: *to },
-        Selection::Event(_) | Selection::Request(_) | Selection::Client => return None,
+        Selection::Event(_)
+        | Selection::Request(_)
+        | Selection::Client
+        | Selection::InOtherRun(_) => return None,
     })
 }

@@ -161,9 +161,12 @@ impl LessonPlayer {
             (progress.done, progress.was_shown) = (None, false);
         }
         let moment = self.come_back(at, simulation)?;
-        self.set_guess(Guess::default());
-        // Start a new branch. Otherwise the reader's earlier commands would be replayed.
-        if self.check().is_some() {
+        let step = self.step_number();
+        self.guesses.iter_mut().skip(step).for_each(|guess| *guess = Guess::default());
+        // The tasks from here on are open again. Without a new branch, the reader's earlier commands
+        // would be replayed, and solve them.
+        if self.beats.iter().skip(self.at).any(|beat| beat.play.check.is_some()) {
+            self.forget_later_beats();
             simulation.leave_future();
         }
         Ok(moment)

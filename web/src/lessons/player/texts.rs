@@ -4,7 +4,7 @@ use raft_sim::internal::inside::Phase;
 use raft_sim::sharing::lesson::{Check, Highlight, Picture, Question, Step};
 
 use super::LessonPlayer;
-use crate::i18n::Lang;
+use crate::i18n::{Lang, gap_after};
 use crate::lessons::Lesson;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -127,7 +127,7 @@ impl LessonPlayer {
         let code = lang.code();
         let join = |parts: &[&str]| {
             let parts: Vec<&str> = parts.iter().copied().filter(|part| !part.is_empty()).collect();
-            parts.join(lang.between_sentences())
+            parts.iter().fold(String::new(), |text, part| [&text, gap_after(&text), part].concat())
         };
         let task = self.task(lang).unwrap_or_default();
         let question = step.question.as_ref();

@@ -122,6 +122,22 @@ fn a_task_that_is_done_again_begins_the_later_steps_again() {
 }
 
 #[test]
+fn after_a_new_start_a_later_task_and_question_are_open_again() {
+    let mut reader = open_at(1);
+    reader.command(&Command::Crash { peer: 3 });
+    reader.act(LessonAction::Next);
+    reader.act(LessonAction::Answer(1));
+    reader.act(LessonAction::GoTo(0));
+    reader.act(LessonAction::Next);
+    reader.look_on();
+    assert_eq!(reader.player.step_number(), 1);
+    assert!(!reader.player.is_done() && reader.holds(&Check::Up { peer: 3 }));
+    reader.command(&Command::Crash { peer: 3 });
+    reader.act(LessonAction::Next);
+    assert!(reader.player.view(Lang::En).question.unwrap().is_open);
+}
+
+#[test]
 fn a_skipped_task_is_solved_from_its_beginning() {
     let mut reader = open_at(1);
     reader.command(&Command::Crash { peer: 2 });

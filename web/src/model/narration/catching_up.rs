@@ -56,7 +56,9 @@ impl CatchingUp {
                 self.behind.push(Behind { peer, missed, by_snapshot });
             } else if log.is_some() {
                 let caption = Caption::new(Log::CatchesUp { peer, by_snapshot });
-                let why = Log::HasUpTo { peer, id: missed };
+                // A snapshot may reach beyond what the peer has missed.
+                let id = snapshot.filter(|last| last.index > missed.index).unwrap_or(missed);
+                let why = Log::HasUpTo { peer, id };
                 report.tell(None, Importance::Election, caption.because([why]));
             }
         }

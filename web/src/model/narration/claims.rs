@@ -408,6 +408,8 @@ pub enum Fault {
     /// The peers start from so many disks that an earlier run has left.
     Restored {
         disks: usize,
+        /// True if the page has just read them from IndexedDB.
+        is_reload: bool,
     },
     /// A restart keeps what was on the disk, and not the role.
     RolesAreNotSaved,

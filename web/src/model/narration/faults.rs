@@ -6,6 +6,7 @@ use raft_sim::{EventKind, FlightFault, HappeningKind, LinkFault, Links, Node, Wo
 use super::reach::{in_order, is_awake};
 use super::{Caption, Claim, Client, Envelope, Fault, Importance, Message, Network, Report};
 use crate::model::connectivity::Connectivity;
+use crate::model::stores::members;
 
 impl Network {
     fn of(world: &World) -> Self {
@@ -48,13 +49,15 @@ impl Fault {
     }
 }
 
-pub(super) fn beginning(world: &World) -> (Importance, Caption) {
+pub(super) fn beginning(world: &World, is_reload: bool) -> (Importance, Caption) {
     let scenario = world.scenario();
     if scenario.start.is_none() {
         return (Importance::Background, Caption::new(Fault::Begins { peers: scenario.peers }));
     }
-    let disks = world.nodes().filter(|(_, node)| node.is_up()).count();
-    (Importance::Major, Caption::new(Fault::Restored { disks }).because([Fault::RolesAreNotSaved]))
+    let disks =
+        members(world).iter().filter(|id| world.node(**id).is_some_and(Node::is_up)).count();
+    let caption = Caption::new(Fault::Restored { disks, is_reload });
+    (Importance::Major, caption.because([Fault::RolesAreNotSaved]))
 }
 
 /// The state before an event.

@@ -57,7 +57,7 @@ pub use self::outlook::{Outlook, Reception, has_timeouts};
 pub use self::own_write::{Fate, OwnWrite};
 pub use self::quorums::Quorum;
 pub use self::reach::Count;
-pub use self::requests::is_own;
+pub use self::requests::{SECOND_CLIENT, is_own};
 
 /// The maximum number of lines in a narration.
 const KEPT: usize = 200;
@@ -170,10 +170,16 @@ impl Narration {
     /// Narrates the run of `world` from now on.
     pub fn start(world: &mut World) {
         world.listen();
-        set_observer(world, Box::new(Self::new(world)));
+        set_observer(world, Box::new(Self::new(world, false)));
     }
 
-    fn new(world: &World) -> Self {
+    /// As [`start`](Self::start), for a world whose disks the page has just read from IndexedDB.
+    pub fn start_after_reload(world: &mut World) {
+        world.listen();
+        set_observer(world, Box::new(Self::new(world, true)));
+    }
+
+    fn new(world: &World, is_reload: bool) -> Self {
         let mut narration = Self {
             happened: world.happened(),
             members: members::Members::new(world),
@@ -182,7 +188,7 @@ impl Narration {
         };
         if world.recording().is_none() {
             narration.messages.remember(world);
-            let (importance, caption) = faults::beginning(world);
+            let (importance, caption) = faults::beginning(world, is_reload);
             let line =
                 NarrationLine::new(world.events_handled(), world.now_us(), importance, caption);
             narration.step = Some(narration.add(line));
@@ -230,7 +236,7 @@ impl Narration {
     /// What a crash means for the user's last write, if that is still a question.
     pub fn fate_of_write(world: &World) -> Option<Outlook> {
         let narration = observer_of::<Self>(world)?;
-        narration.outcomes.write()?.outlook(world, narration.entries.doubt(world).is_none())
+        narration.outcomes.last_write()?.outlook(world, narration.entries.doubt(world).is_none())
     }
 
     /// Entries up to this term were on the disks when the run began.
@@ -340,6 +346,6 @@ impl Observer for Narration {
     }
 
     fn for_other_run(&self, world: &World) -> Box<dyn Observer> {
-        Box::new(Self::new(world))
+        Box::new(Self::new(world, false))
     }
 }

@@ -1,8 +1,8 @@
 //! The outcomes of the user's last gesture.
 //!
 //! A caption goes when the next one comes. An outcome stays listed until the next gesture, so its
-//! claim is about the past. The exception is the user's last write: it comes first, changes in
-//! place, and outlives gestures until it has ended. A committed write also outlives crashes, which
+//! claim is about the past. The exceptions are the user's writes: they come first, change in
+//! place, and outlive gestures until they have ended. A committed write also outlives crashes, which
 //! raise the question of whether it survives.
 
 use raft_core::{EntryId, Event};
@@ -13,7 +13,7 @@ use super::reach::in_order;
 use super::requests::{changes_keys, is_own};
 use super::{Caption, Claim, Election, Log, Report};
 
-/// The maximum number of rows, with that of the write.
+/// The maximum number of rows, with that of the last write. Each earlier write adds one.
 const ROWS_MAX: usize = 4;
 
 /// The kind of the last command of a gesture.
@@ -112,7 +112,8 @@ pub struct OutcomeList {
 pub(super) struct Outcomes {
     /// The last gesture, and its time.
     gesture: Option<(Gesture, u64)>,
-    write: Option<FollowedWrite>,
+    /// The oldest comes first.
+    writes: Vec<FollowedWrite>,
     rows: Vec<OutcomeRow>,
     /// The last entry of each running peer before this event.
     log_ends: Vec<(u64, EntryId)>,
@@ -125,7 +126,8 @@ impl Outcomes {
             moment: it.moment,
             due_us: 0,
         };
-        let rows = self.write.iter().map(row).chain(self.rows.iter().cloned()).take(ROWS_MAX);
+        let others = self.rows.iter().take(ROWS_MAX - self.writes.len().min(1)).cloned();
+        let rows = self.writes.iter().rev().map(row).chain(others);
         OutcomeList { gesture: self.gesture(), rows: rows.collect() }
     }
 
@@ -133,8 +135,8 @@ impl Outcomes {
         self.gesture.unwrap_or_default().0
     }
 
-    pub(super) fn write(&self) -> Option<&FollowedWrite> {
-        self.write.as_ref()
+    pub(super) fn last_write(&self) -> Option<&FollowedWrite> {
+        self.writes.last()
     }
 
     pub(super) fn follow(&mut self, report: &Report<'_>) {
@@ -142,14 +144,14 @@ impl Outcomes {
         if report.event.kind == EventKind::Command {
             self.begin(report);
         }
-        if let Some(write) = &mut self.write {
-            match world.request(write.claim.ask.request) {
-                Some(request) => write.follow(report, request),
-                None if write.has_ended() => {}
-                // The world has forgotten the request, so the row could become false.
-                None => self.write = None,
+        self.writes.retain_mut(|write| match world.request(write.claim.ask.request) {
+            Some(request) => {
+                write.follow(report, request);
+                true
             }
-        }
+            // The world has forgotten the request, so an open row could become false.
+            None => write.has_ended(),
+        });
         if self.gesture.is_some() {
             let told = report.lines.iter().filter_map(|line| Outcome::of(&line.caption));
             let (caught_up, roles): (Vec<_>, _) =
@@ -175,7 +177,7 @@ impl Outcomes {
             Some(Kind::Invoked { request, .. }) => {
                 let Some(request) = world.request(*request).filter(|it| is_own(it)) else { return };
                 if changes_keys(&request.op) {
-                    self.write = Some(FollowedWrite::new(world, request));
+                    self.writes.push(FollowedWrite::new(world, request));
                 }
                 Gesture::Request
             }
@@ -193,11 +195,11 @@ impl Outcomes {
         if self.gesture.replace((gesture, now_us)).is_none_or(|(_, at_us)| at_us < now_us) {
             self.rows.clear();
             let is_crash = matches!(first, Some(Kind::Crashed { .. } | Kind::Armed { .. }));
-            self.write.take_if(|write| {
+            self.writes.retain(|write| {
                 let is_open =
                     world.request(write.claim.ask.request).is_some_and(|it| it.outcome.is_none());
                 let is_at_stake = is_crash && matches!(write.claim.fate, Fate::Done { .. });
-                write.has_ended() && !is_open && !is_at_stake
+                !write.has_ended() || is_open || is_at_stake
             });
         }
     }

@@ -1,4 +1,4 @@
-//! Follows the user's last write from log to log. The page knows more than the client: a write can
+//! Follows a write of the user from log to log. The page knows more than the client: a write can
 //! be committed, or lost for good, although no reply has said so.
 
 use raft_core::EntryId;
@@ -9,6 +9,7 @@ use super::entries::is_in_stored_log;
 use super::reach::in_order;
 use super::{Ask, Outlook, Report};
 use crate::model::request_keys::proposals_of;
+use crate::model::stores::members;
 
 /// What has become of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +32,7 @@ pub enum Fate {
     Unknown,
 }
 
-/// The claim about the user's last write.
+/// The claim about a write of the user.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OwnWrite {
     pub ask: Ask,
@@ -121,10 +122,7 @@ impl FollowedWrite {
                 }
             }
         }
-        let regions = world.nodes().filter_map(|(_, node)| node.peer()).map(raft_kv::Peer::region);
-        let latest = regions.max_by_key(|it| it.region_epoch.map(|epoch| epoch.conf_ver));
-        self.members.extend(latest.iter().flat_map(|it| &it.peers).map(|it| it.store_id));
-        self.members = in_order([&self.members[..], &holders].concat());
+        self.members = in_order([&self.members[..], &members(world), &holders].concat());
         self.claim.peers = self.members.len();
         self.claim.reached = in_order([&self.claim.reached[..], &holders].concat());
         !holders.is_empty()

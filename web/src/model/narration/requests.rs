@@ -121,9 +121,13 @@ fn ending(
     (importance, caption)
 }
 
-/// Returns true for a request of the user. Workloads have clients with other numbers.
+/// The client of "Let another client write". Workloads count their clients up from 1, so it has the
+/// highest number that a command can name.
+pub const SECOND_CLIENT: u64 = 999;
+
+/// Returns true for a request of the user.
 pub fn is_own(request: &Request) -> bool {
-    request.client == 0
+    matches!(request.client, 0 | SECOND_CLIENT)
 }
 
 pub(super) fn changes_keys(op: &Op) -> bool {

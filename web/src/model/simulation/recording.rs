@@ -8,12 +8,12 @@ use raft_sim::internal::{opening_moment, requests_in, stall_in};
 use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Moment, World};
 
-use super::Simulation;
+use super::{RunKind, Simulation};
 
 impl Simulation {
     /// A paused simulation at the start of the recording.
     pub fn playing(recording: Arc<Recording>) -> Self {
-        Self::of(World::playing(recording), false)
+        Self::of(World::playing(recording), RunKind::Ordinary, false)
     }
 
     /// As [`playing`](Self::playing), for a live run. A longer recording replaces this one, unless a
@@ -21,7 +21,11 @@ impl Simulation {
     pub fn playing_live(recording: Arc<Recording>) -> Self {
         let has_mistake = matches!(recording.test_result(), Some((false, _)));
         let is_unfinished = !has_mistake && recording.end_us() < LIVE_US_MAX;
-        Self { is_unfinished, ..Self::playing(recording) }
+        Self { is_unfinished, kind: RunKind::Live, ..Self::playing(recording) }
+    }
+
+    pub fn is_live(&self) -> bool {
+        self.kind == RunKind::Live
     }
 
     pub fn is_recording(&self) -> bool {

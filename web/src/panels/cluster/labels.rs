@@ -9,11 +9,52 @@ use super::peer::has_votes_below;
 use crate::i18n::{Lang, capital};
 use crate::model::peer_label::peer_label;
 
-pub(super) fn labels(peers: &[PeerView], layout: &Layout, lang: Lang) -> Html {
-    html! { <g aria-hidden="true">{ for peers.iter().map(|peer| label(peer, layout, lang)) }</g> }
+/// The capitals of a label reach this far above its baseline.
+const TEXT_HEIGHT: f64 = 9.0;
+
+struct Label {
+    /// The middle of the baseline, or its start.
+    at: Point,
+    is_start: bool,
+    text: String,
+    class: &'static str,
 }
 
-fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
+impl Label {
+    /// The top left and the bottom right corner.
+    fn corners(&self) -> [Point; 2] {
+        let width = text_width(&self.text);
+        let left = if self.is_start { self.at.x } else { self.at.x - width / 2.0 };
+        [Point { x: left, y: self.at.y - TEXT_HEIGHT }, Point { x: left + width, y: self.at.y }]
+    }
+
+    fn touches_peer(&self, layout: &Layout) -> bool {
+        let [from, to] = self.corners();
+        (1..=layout.count as u64).map(|id| layout.place(id)).any(|peer| {
+            let nearest =
+                Point { x: peer.x.max(from.x).min(to.x), y: peer.y.max(from.y).min(to.y) };
+            nearest.distance(peer) < layout.radius
+        })
+    }
+
+    fn touches(&self, other: &Self) -> bool {
+        let ([a, b], [c, d]) = (self.corners(), other.corners());
+        a.x < d.x && c.x < b.x && a.y < d.y && c.y < b.y
+    }
+}
+
+/// A label without room is left out. The peer itself and its panel tell the same.
+pub(super) fn labels(peers: &[PeerView], layout: &Layout, lang: Lang) -> Html {
+    let mut drawn: Vec<Label> = Vec::new();
+    for label in peers.iter().flat_map(|peer| labels_of(peer, layout, lang)) {
+        if !label.touches_peer(layout) && !drawn.iter().any(|other| label.touches(other)) {
+            drawn.push(label);
+        }
+    }
+    html! { <g aria-hidden="true">{ for drawn.into_iter().map(text) }</g> }
+}
+
+fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
     let angle = layout.angle(peer.id);
     let (aside, down) = (angle.cos(), angle.sin());
     let Layout { small, radius, count, .. } = *layout;
@@ -25,22 +66,25 @@ fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
     let votes_below = peer.campaigns() && has_votes_below(layout, peer.id);
     if votes_below && (small || count > 5) {
         // The candidate's votes are drawn below it and leave no space for a label.
-        return Html::default();
+        return Vec::new();
     }
     if small {
         let (text, class) = match (strong && !peer.leads() && !peer.store.is_open_key, count) {
-            (true, _) => (&word, "strong"),
-            (false, ..=LABELLED) => (&store, "code"),
-            _ => return Html::default(),
+            (true, _) => (word, "strong"),
+            (false, ..=LABELLED) => (store, "code"),
+            _ => return Vec::new(),
         };
         let place = match top {
-            true => Point { x: at.x + radius + 13.0, y: at.y - radius * 0.62 },
-            false => Point { x: inside(at.x, text, layout), y: at.y + radius + 21.0 },
+            true => {
+                let last_x = 2.0 * layout.centre.x - text_width(&text);
+                Point { x: last_x.min(at.x + radius + 13.0), y: at.y - radius * 0.62 }
+            }
+            false => Point { x: inside(at.x, &text, layout), y: at.y + radius + 21.0 },
         };
-        return text_at(place, top, text, class);
+        return vec![Label { at: place, is_start: top, text, class }];
     }
     if count > 5 && !strong {
-        return Html::default();
+        return Vec::new();
     }
     let shift = if aside.abs() > 0.8 { 14.0 * aside.signum() } else { 0.0 };
     let place = match top {
@@ -52,12 +96,12 @@ fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
         }
     };
     let under = Point { y: place.y + 17.0, ..place };
-    html! {
-        <>
-            { text_at(place, top, &word, if strong { "strong" } else { "" }) }
-            if count <= LABELLED && !votes_below { { text_at(under, top, &store, "code") } }
-        </>
+    let class = if strong { "strong" } else { "" };
+    let mut labels = vec![Label { at: place, is_start: top, text: word, class }];
+    if count <= LABELLED && !votes_below {
+        labels.push(Label { at: under, is_start: top, text: store, class: "code" });
     }
+    labels
 }
 
 /// Clamps the centre `x` of a text, so that the whole text stays inside the picture.
@@ -66,13 +110,13 @@ fn inside(x: f64, text: &str, layout: &Layout) -> f64 {
     x.min(2.0 * layout.centre.x - half).max(half)
 }
 
-fn text_at(at: Point, start: bool, text: &str, class: &'static str) -> Html {
-    let anchor = if start { "start" } else { "middle" };
+fn text(Label { at, is_start, text, class }: Label) -> Html {
+    let anchor = if is_start { "start" } else { "middle" };
     html! {
         <text
             class={classes!("label", class)} x={tenths(at.x)} y={tenths(at.y)} text-anchor={anchor}
         >
-            { text.to_owned() }
+            { text }
         </text>
     }
 }

@@ -146,10 +146,21 @@ pub(crate) fn OtherCluster(props: &ClusterProps) -> Html {
     let text = Rc::new(move |id| {
         session.jobs().read(|compare| message_text(compare.world(), id, lang)).flatten()
     });
+    let on = use_callback(panel.on.clone(), |action, on| {
+        on.emit(match action {
+            UiAction::Select(what) => UiAction::Select(Selection::InOtherRun(what.into())),
+            other => other,
+        });
+    });
     let Some(view) = (*view).clone() else { return Html::default() };
+    let selected = match &panel.selected {
+        Some(Selection::InOtherRun(selected)) => Some((**selected).clone()),
+        _ => None,
+    };
+    let marked = jobs.read(|compare| violation_peers(compare.world())).unwrap_or_default();
     html! {
         <Picture
-            view={PtrEq::new(view)} panel={PanelProps { selected: None, ..panel.clone() }}
+            view={PtrEq::new(view)} panel={PanelProps { selected, on, ..panel.clone() }} {marked}
             shown_messages={props.shown_messages} show_fate={props.show_fate}
             reduced_motion={props.reduced_motion}
             label_revision={props.label_revision} text={MessageText(text)} is_own=false
@@ -229,7 +240,7 @@ fn Picture(props: &PictureProps) -> Html {
         if lesson.is_some_and(|lesson| lesson.click_opens_menu) { context.clone() } else { click };
     html! {
         <div
-            class="ring" ref={frame} role="group" aria-label={lang.stage_label()}
+            class={classes!("ring", (view.peers.len() > model::LABELLED).then_some("many-peers"))} ref={frame} role="group" aria-label={lang.stage_label()}
             onpointermove={over} onpointerleave={animation.out} onpointerdown={down}
             onpointerup={up} onpointercancel={cancel} ontouchend={lifted} onclick={click}
             oncontextmenu={context} onkeydown={key}

@@ -1,6 +1,8 @@
 //! The selected object: its facts on the left, its actions on the right.
 
 use raft_core::StateRole;
+use raft_sim::World;
+use raft_sim::timeline::Timeline;
 use yew::prelude::*;
 
 use super::about_model::{AboutView, Stop, link};
@@ -8,7 +10,7 @@ use crate::explain::available_actions::{ActionGroup, AvailableAction};
 use crate::model::peer_label::peer_name;
 use crate::model::simulation::Simulation;
 use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
-use crate::widgets::actions::{FOLDED, action_button, group_name, is_folded};
+use crate::widgets::actions::{FOLDED, action_button, group_name, is_folded, offered};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::{SmallPeer, small_peer};
 use crate::widgets::term_class;
@@ -23,15 +25,19 @@ pub(super) struct AboutProps {
 pub(super) fn About(props: &AboutProps) -> Html {
     let AboutProps { panel, selected } = props;
     let lang = panel.lang;
+    let (is_own, selected) = match selected {
+        Selection::InOtherRun(selected) => (false, &**selected),
+        _ => (true, selected),
+    };
     let view = use_view(|| {
         let of_link = |machines: &_| match *selected {
             Selection::Link(a, b) => link(machines, a, b, lang),
             _ => None,
         };
         let live = panel.session.read_live(of_link).flatten();
-        live.or_else(|| panel.session.read(|now| AboutView::of(now.timeline(), selected, lang)))
+        live.or_else(|| read_run(panel, is_own, |timeline| AboutView::of(timeline, selected, lang)))
     });
-    let actions = use_view(|| crate::widgets::actions::offered(selected, panel));
+    let actions = use_view(|| if is_own { offered(selected, panel) } else { Vec::new() });
     // The open action group. Its actions are shown instead of the top-level actions.
     let group = use_state_eq(|| None::<ActionGroup>);
     {
@@ -45,12 +51,12 @@ pub(super) fn About(props: &AboutProps) -> Html {
     html! {
         <>
             <header class="selected-head">
-                { picture(view, selected, panel) }
+                { read_run(panel, is_own, |timeline| picture(view, selected, timeline.world())) }
                 <div>
                     <h2>{ &view.title }</h2>
                     <p>{ &view.line }</p>
                 </div>
-                if selected.peer().is_some() {
+                if selected.peer().is_some() && is_own {
                     <button class="soft" onclick={panel.does::<MouseEvent>(UiAction::Show(Tool::Inside))}>
                         { icon(Icon::Fields) }{ lang.look_inside() }
                     </button>
@@ -73,17 +79,25 @@ pub(super) fn About(props: &AboutProps) -> Html {
                     } else {
                         <ol class="stops">{ for view.stops.iter().map(stop) }</ol>
                     }
-                    { every_field(selected, panel) }
+                    if is_own { { every_field(selected, panel) } }
                 </div>
                 <div class="verbs" role="group" aria-label={lang.column_actions()}>
                     { verbs(&actions, &group, panel) }
-                    { of_entry(selected, panel) }
+                    if is_own { { of_entry(selected, panel) } } else { <p class="hint">{ lang.in_other_run() }</p> }
                     if panel.session.read(Simulation::is_recording) && !panel.session.is_live() {
                         <p class="hint">{ lang.cannot_be_changed() }</p>
                     }
                 </div>
             </div>
         </>
+    }
+}
+
+/// Reads the run in which the user has clicked. A selection in the other run ends with that run.
+fn read_run<T: Default>(panel: &PanelProps, is_own: bool, read: impl FnOnce(&Timeline) -> T) -> T {
+    match is_own {
+        true => panel.session.read(|now| read(now.timeline())),
+        false => panel.session.jobs().read(|other| read(other.timeline())).unwrap_or_default(),
     }
 }
 
@@ -94,17 +108,14 @@ fn has_long_verbs(selected: &Selection) -> bool {
 }
 
 /// Draws the selected object as it looks in the cluster picture.
-fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
-    let number =
-        |id: &u64| Some(panel.session.read(|simulation| peer_name(simulation.world(), *id)));
+fn picture(view: &AboutView, selected: &Selection, world: &World) -> Html {
+    let number = |id: &u64| Some(peer_name(world, *id));
     match selected {
         Selection::Peer(id) => {
             // Use the peer's own role, not `World::leader`. A leader that is cut off still acts as
             // a leader after it was replaced.
-            let leads = panel.session.read(|now| now.world().role(*id)) == Some(StateRole::Leader);
-            let is_down = panel.session.read(|simulation| {
-                simulation.world().recorded_peer(*id).is_some_and(|peer| peer.is_down)
-            });
+            let leads = world.role(*id) == Some(StateRole::Leader);
+            let is_down = world.recorded_peer(*id).is_some_and(|peer| peer.is_down);
             let look = match (is_down || view.facts.is_empty(), leads) {
                 (true, _) => SmallPeer::Down,
                 (_, true) => SmallPeer::Leader,

@@ -1,48 +1,50 @@
 //! The description of the selected object: a sentence, the next step, and a few facts.
 
-use raft_core::eraftpb::{Entry, MessageType};
-use raft_core::{Event, ProgressTracker, StateRole};
+use raft_core::eraftpb::MessageType;
+use raft_core::{EntryId, Event, ProgressTracker, StateRole};
 use raft_sim::timeline::Timeline;
-use raft_sim::{HappeningKind, MessageInFlight, Node, Outcome, World};
+use raft_sim::{HappeningKind, MessageInFlight, Node, Op, Outcome, Request, World};
 
-use crate::i18n::Lang;
-use crate::model::entry_text::{NO_OP, entry_text, written_pair};
-use crate::model::fitted_text::{short_key, short_value};
-use crate::model::narration::{NamedEntry, Narration};
-use crate::model::request_keys::request_of;
+use crate::i18n::{Lang, Ms};
+use crate::model::entry_text::{CARD, NO_OP, entry_text, written_pair};
+use crate::model::fitted_text::{fitted_pair, short_key, short_value};
+use crate::model::narration::Narration;
+use crate::model::peer_log::{entries, marks};
+use crate::model::request_keys::request_of_entry;
 use crate::model::stored_keys::StoredKeys;
-use crate::model::stores::store_of;
+use crate::model::stores::{members, store_of};
+use crate::model::way::{Ending, fate_of_entry};
 use crate::ui::Selection;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct AboutView {
-    pub(super) title: String,
+pub(crate) struct AboutView {
+    pub(crate) title: String,
     /// A sentence that says what the object will do next, or what it is for.
-    pub(super) line: String,
-    pub(super) facts: Vec<(&'static str, String)>,
+    pub(crate) line: String,
+    pub(crate) facts: Vec<(&'static str, String)>,
     /// The stages in the life of an entry. Empty if the object is not an entry.
-    pub(super) stops: Vec<Stop>,
+    pub(crate) stops: Vec<Stop>,
     /// The term that determines the object's colour.
-    pub(super) term: u64,
+    pub(crate) term: u64,
     /// The short text in the small picture of an entry or a message, such as `x=7`.
-    pub(super) card: String,
+    pub(crate) card: String,
     /// True if the object is an entry and some peer knows that it is committed.
-    pub(super) is_committed: bool,
+    pub(crate) is_committed: bool,
 }
 
 /// One stage in the life of an entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Stop {
-    pub(super) name: String,
+pub(crate) struct Stop {
+    pub(crate) name: String,
     /// The time at which the entry reached this stage, or how many peers have reached it so far.
-    pub(super) note: String,
-    pub(super) reached: bool,
+    pub(crate) note: String,
+    pub(crate) reached: bool,
 }
 
 impl AboutView {
     /// Returns `None` if this panel has no description for the selected object, as for keys, events
     /// and requests.
-    pub(super) fn of(timeline: &Timeline, selected: &Selection, lang: Lang) -> Option<Self> {
+    pub(crate) fn of(timeline: &Timeline, selected: &Selection, lang: Lang) -> Option<Self> {
         let world = timeline.world();
         if let Some(recording) = world.recording() {
             return super::about_recorded::about(timeline, recording, selected, lang);
@@ -50,10 +52,15 @@ impl AboutView {
         match *selected {
             Selection::Peer(id) => peer(world, id, lang),
             Selection::Flight(id) => Some(message(world, id, lang)),
-            Selection::Entry { index, term } => Some(entry(timeline, index, term, lang)),
+            Selection::Entry { index, term } => {
+                Some(entry(timeline, EntryId { index, term }, lang))
+            }
             Selection::Link(a, b) => link(world, a, b, lang),
             Selection::Client => Some(client(world, lang)),
-            Selection::Key(_) | Selection::Event(_) | Selection::Request(_) => None,
+            Selection::Key(_)
+            | Selection::Event(_)
+            | Selection::Request(_)
+            | Selection::InOtherRun(_) => None,
         }
     }
 }
@@ -146,7 +153,9 @@ fn message(world: &World, id: u64, lang: Lang) -> AboutView {
     let arrives = match flight.held {
         true => lang.held_back().into(),
         false if let Some(obstacle) = lang.obstacle(world, flight) => obstacle.into(),
-        false => lang.in_ms(flight.arrives_us.saturating_sub(world.now_us()) / 1_000),
+        false => {
+            lang.in_time(&Ms::rough(flight.arrives_us.saturating_sub(world.now_us())).to_string())
+        }
     };
     let message = flight.message.message.as_ref();
     let term = message.map_or(0, |message| message.term);
@@ -226,7 +235,7 @@ pub(super) fn link(world: &World, a: u64, b: u64, lang: Lang) -> Option<AboutVie
     let line = match (world.is_connected(a, b), world.is_connected(b, a)) {
         (true, true) if link.clogged => lang.link_is_clogged().into(),
         (true, true) if link.delay != link.usual_delay => {
-            lang.link_is_slow(link.delay.max_us / 1_000)
+            lang.link_is_slow(&Ms(link.delay.max_us).to_string())
         }
         (true, true) if link.loss_permille > 0 => lang.link_is_lossy(link.loss_permille / 10),
         (true, true) => lang.link_is_whole().into(),
@@ -235,8 +244,8 @@ pub(super) fn link(world: &World, a: u64, b: u64, lang: Lang) -> Option<AboutVie
         (false, true) => lang.link_is_one_way(b, a),
     };
     let delay = link.delay;
-    let (from, to) = (delay.min_us / 1_000, delay.max_us / 1_000);
-    let delay = if from == to { format!("{from} ms") } else { format!("{from}–{to} ms") };
+    let (from, to) = (Ms(delay.min_us).to_string(), Ms(delay.max_us).to_string());
+    let delay = if from == to { to } else { format!("{}–{to}", from.trim_end_matches(" ms")) };
     let is_open = world.is_connected(a, b) || world.is_connected(b, a);
     let loss = if is_open { link.loss_permille / 10 } else { 100 };
     let facts = vec![(lang.fact_delay(), delay), (lang.fact_loss(), format!("{loss} %"))];
@@ -258,7 +267,7 @@ fn client(world: &World, lang: Lang) -> AboutView {
         (lang.fact_answered(), (answered + forgotten).to_string()),
         (lang.fact_writes(), writes),
     ];
-    facts.extend(usual_wait_ms(world).map(|ms| (lang.fact_half_within(), format!("{ms} ms"))));
+    facts.extend(usual_wait(world).map(|wait| (lang.fact_half_within(), wait.to_string())));
     let waits = world.requests().next_back().filter(|request| request.outcome.is_none());
     let (title, line) = match waits {
         Some(request) => {
@@ -271,92 +280,66 @@ fn client(world: &World, lang: Lang) -> AboutView {
 }
 
 /// Returns the median latency of the completed requests.
-fn usual_wait_ms(world: &World) -> Option<u64> {
+fn usual_wait(world: &World) -> Option<Ms> {
     let done = world.requests().filter(|r| matches!(r.outcome, Some(Outcome::Done(_))));
     let mut waits: Vec<u64> = done.filter_map(|r| Some(r.ended_us? - r.invoked_us)).collect();
     waits.sort_unstable();
-    waits.get(waits.len() / 2).map(|wait_us| wait_us / 1_000)
+    waits.get(waits.len() / 2).copied().map(Ms::rough)
 }
 
-fn entry(timeline: &Timeline, index: u64, term: u64, lang: Lang) -> AboutView {
-    let world = timeline.world();
-    let holds = |node: &Node| entry_of(node, index).is_some_and(|entry| entry.term == term);
-    let found =
-        world.nodes().find_map(|(_, node)| entry_of(node, index).filter(|e| e.term == term));
-    let written = found.as_ref().and_then(written_pair);
-    let card = found.as_ref().map(entry_text).unwrap_or_default();
+fn entry(timeline: &Timeline, id: EntryId, lang: Lang) -> AboutView {
+    let (world, EntryId { index, term }) = (timeline.world(), id);
+    let (ending, committed_us) = fate_of_entry(timeline, id);
+    let is_committed = ending == Ending::Done;
+    let mut copies = world.nodes().flat_map(|(_, node)| entries(node, index, index));
+    let found = copies.find(|entry| entry.term == term);
+    let request = request_of_entry(world, id);
+    // The request still tells what a compacted or deleted entry has held.
+    let written = found.as_ref().and_then(written_pair).or_else(|| match &request?.op {
+        Op::Put { key, value } => Some((key.clone(), value.clone())),
+        _ => None,
+    });
+    let card = match (&found, &written) {
+        (None, Some((key, value))) => fitted_pair(key.as_bytes(), "=", value.as_bytes(), CARD),
+        _ => found.as_ref().map(entry_text).unwrap_or_default(),
+    };
     let title = match &written {
         Some((key, value)) => lang.entry_sets(index, &short_key(key), &short_value(value)),
         None => lang.entry_of_term(index, term),
     };
-    let peers = world.nodes().filter(|(_, node)| node.peer().is_some() || !node.is_up()).count();
-    let committed_on = world.nodes().filter(|(_, node)| {
-        holds(node) && node.peer().is_some_and(|peer| peer.raft().log().committed() >= index)
-    });
-    let know = committed_on.count();
-    let tape = timeline.tape();
-    let (now_us, time) = (world.now_us(), |at_us: u64| lang.time_in(world, at_us));
-    let commit = tape.commit_of(index).filter(|mark| mark.at_us <= now_us && know > 0);
-    let leader = tape
-        .leaderships_between(0, now_us)
-        .find(|leadership| leadership.term == term)
-        .map(|leadership| u64::from(leadership.peer));
-    // If the timeline does not know the leader of the entry's term, the entry is from before this
-    // page was opened. Then its commit time is unknown.
-    let commit = commit.filter(|_| leader.is_some());
+    let line = match (ending, Narration::doubt(world)) {
+        (Ending::Failed, _) => lang.entry_is_superseded().into(),
+        _ if card == NO_OP => lang.entry_first().into(),
+        (Ending::Done, _) if request.is_some_and(Request::may_come_twice) => {
+            lang.entry_asked_again().into()
+        }
+        (Ending::Done, Some(doubt)) => lang.claim(&doubt.into()),
+        (Ending::Done, None) => lang.entry_is_safe().into(),
+        _ if found.is_none() => lang.entry_is_in_no_log().into(),
+        _ => lang.entry_waits().into(),
+    };
+    let time = |at_us: Option<u64>| at_us.map(|it| lang.time_in(world, it)).unwrap_or_default();
     let mut stops = Vec::new();
     let mut stop =
         |name: String, note: String, reached: bool| stops.push(Stop { name, note, reached });
-    let request = written.and_then(|pair| request_of(world, &pair, commit.map(|mark| mark.at_us)));
-    let line = match request {
-        _ if card == NO_OP => lang.entry_first().into(),
-        Some(request) if request.may_come_twice() && know > 0 => lang.entry_asked_again().into(),
-        _ => fate_of_entry(world, index, found.is_some(), know > 0, lang),
-    };
     if let Some(request) = request {
-        stop(lang.stop_asked().into(), time(request.invoked_us), true);
+        stop(lang.stop_asked().into(), time(Some(request.invoked_us)), true);
     }
+    let mut leaderships = timeline.tape().leaderships_between(0, world.now_us());
+    let leader = leaderships.find(|it| it.term == term).map(|it| u64::from(it.peer));
     let written_by = leader.map_or_else(|| lang.stop_in_a_log().into(), |id| lang.stop_written(id));
-    stop(written_by, String::new(), found.is_some());
-    let majority = commit.map(|mark| time(mark.at_us)).unwrap_or_default();
-    stop(lang.stop_majority().into(), majority, know > 0);
+    stop(written_by, String::new(), found.is_some() || request.is_some() || is_committed);
+    stop(lang.stop_majority().into(), time(committed_us), is_committed);
     if let Some(request) = request {
-        let ended_us = request
-            .ended_us
-            .filter(|_| commit.is_some() && matches!(request.outcome, Some(Outcome::Done(_))));
-        stop(
-            lang.stop_answered().into(),
-            ended_us.map(time).unwrap_or_default(),
-            ended_us.is_some(),
-        );
+        let is_done = is_committed && matches!(request.outcome, Some(Outcome::Done(_)));
+        stop(lang.stop_answered().into(), time(request.ended_us.filter(|_| is_done)), is_done);
     }
-    stop(lang.stop_all().into(), lang.count_of(know, peers), know == peers);
-    AboutView { title, line, stops, term, card, is_committed: know > 0, ..AboutView::default() }
-}
-
-fn fate_of_entry(
-    world: &World,
-    index: u64,
-    exists: bool,
-    is_committed: bool,
-    lang: Lang,
-) -> String {
-    match Narration::doubt(world) {
-        Some(doubt) if is_committed => lang.claim(&doubt.into()),
-        _ if is_committed => lang.entry_is_safe().into(),
-        _ if !exists => lang.entry_is_in_no_log().into(),
-        _ if NamedEntry::committed(world, index).is_some() => lang.entry_is_superseded().into(),
-        _ => lang.entry_waits().into(),
-    }
-}
-
-/// Returns the entry at `index` in the log of a running peer.
-fn entry_of(node: &Node, index: u64) -> Option<Entry> {
-    let log = node.peer()?.raft().log();
-    if index > log.last_index() {
-        return None;
-    }
-    log.slice(index, index + 1, u64::MAX).ok()?.into_iter().next()
+    let members = members(world);
+    let nodes = members.iter().filter_map(|id| world.node(*id));
+    let know = nodes.filter(|node| is_committed && marks(node).committed >= index).count();
+    let note = lang.count_of(know, members.len());
+    stop(lang.stop_all().into(), note, is_committed && know == members.len());
+    AboutView { title, line, stops, term, card, is_committed, ..AboutView::default() }
 }
 
 /// Says when the peer will campaign. In lessons the time-out is so long that no peer campaigns by
@@ -372,10 +355,16 @@ fn next_election(timeout_ms: u64, lang: Lang) -> String {
 mod tests {
     use super::*;
     use crate::model::first_run::first_run;
-    use raft_sim::{Command, LinkFault, Links, Op, Scenario};
+    use raft_sim::{Command, LinkFault, Links, Scenario};
+
+    fn narrated(scenario: &Scenario) -> Timeline {
+        let mut world = World::new(scenario).unwrap();
+        Narration::start(&mut world);
+        Timeline::new(world)
+    }
 
     fn timeline() -> Timeline {
-        let mut timeline = Timeline::new(World::new(&Scenario::new(1)).unwrap());
+        let mut timeline = narrated(&Scenario::new(1));
         timeline.run_until(2_000_000, || true);
         let put = Op::Put { key: "x".into(), value: "7".into() };
         timeline.apply(Command::request(put)).unwrap();
@@ -401,7 +390,7 @@ mod tests {
 
     #[test]
     fn a_write_that_only_looked_for_the_leader_is_not_said_to_stand_twice() {
-        let mut timeline = Timeline::new(World::new(&first_run()).unwrap());
+        let mut timeline = narrated(&first_run());
         timeline.run_until(800_000, || true);
         assert!(timeline.world().request(1).unwrap().attempts > 1);
         let first_write = Selection::Entry { index: 2, term: 1 };

@@ -35,7 +35,11 @@ pub(super) fn about(
             let title = lang.link_title(PeerName::of(recording, a), PeerName::of(recording, b));
             Some(AboutView { title, line: line.into(), ..AboutView::default() })
         }
-        Selection::Client | Selection::Key(_) | Selection::Event(_) | Selection::Request(_) => None,
+        Selection::Client
+        | Selection::InOtherRun(_)
+        | Selection::Key(_)
+        | Selection::Event(_)
+        | Selection::Request(_) => None,
     }
 }
 

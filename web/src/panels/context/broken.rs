@@ -1,12 +1,13 @@
 //! Shows a broken invariant as the two facts that contradict each other, side by side.
 
-use raft_core::EntryId;
-use raft_sim::{Evidence, Violation, World};
+use raft_core::{EntryId, StateRole};
+use raft_sim::{Evidence, Invariant, World};
 use yew::prelude::*;
 
 use crate::i18n::{Lang, capital};
 use crate::model::entry_text::shortened;
-use crate::model::violations::violation_of;
+use crate::model::fact_peers::{FactPeer, peers_of_fact};
+use crate::model::violations::{ChecksView, violation_of};
 use crate::session::SessionAction;
 use crate::ui::{Dialog, PanelProps, Tool, UiAction, use_view};
 use crate::widgets::picture::{SmallPeer, small_peer};
@@ -14,16 +15,54 @@ use crate::widgets::term_class;
 
 /// The display data of a fact.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Fact {
-    sentence: String,
-    /// The peers that the fact names, as pairs of the peer id and whether the peer is a leader.
-    peers: Vec<(u64, bool)>,
+pub(crate) struct Fact {
+    pub(crate) sentence: String,
+    pub(crate) peers: Vec<FactPeer>,
     /// True if the first peer in `peers` votes for the second.
     is_vote: bool,
     /// The peer that broke the invariant.
     culprit: u64,
-    term: u64,
     entry: Option<EntryId>,
+}
+
+impl Fact {
+    /// The two facts of the violation that has ended the run, if one has.
+    pub(crate) fn of(world: &World, lang: Lang) -> Option<[Self; 2]> {
+        let violation = violation_of(world)?;
+        Some(violation.evidence.each_ref().map(|fact| {
+            let sentence = capital(lang.evidence(fact));
+            Self {
+                peers: peers_of_fact(world, &violation, fact),
+                is_vote: matches!(
+                    fact,
+                    Evidence::Voted { .. } | Evidence::SendsVote { .. } | Evidence::VotesFor { .. }
+                ),
+                culprit: violation.peer,
+                entry: violation.entry.filter(|entry| sentence.contains(&lang.at(*entry))),
+                sentence,
+            }
+        }))
+    }
+}
+
+/// Points to a violation on this branch that has not ended the run at the shown moment.
+pub(super) fn violation_elsewhere(checks: &ChecksView<'_>, panel: &PanelProps) -> Option<Html> {
+    let (lang, breach) = (panel.lang, checks.breaches.first()?);
+    let time = |at_us| lang.time_in(checks.simulation().world(), at_us);
+    let rules = (lang.rules_heading(), UiAction::Show(Tool::Rules));
+    let (text, (name, action)) = match breach.moment {
+        Some(moment) if breach.has_happened => (lang.violation_behind(time(moment.at_us)), rules),
+        Some(moment) => (
+            lang.violation_ahead(time(moment.at_us)),
+            (lang.go_to_violation(), UiAction::Act(SessionAction::GoToViolation(moment))),
+        ),
+        None => (lang.with_stop(lang.fails_at_the_end()), rules),
+    };
+    Some(html! {
+        <p class="violation-elsewhere">
+            { text }{ " " }<button class="link" onclick={panel.does::<MouseEvent>(action)}>{ name }</button>
+        </p>
+    })
 }
 
 #[component]
@@ -32,21 +71,15 @@ pub(super) fn Broken(panel: &PanelProps) -> Html {
     let view = use_view(|| {
         panel.session.read(|simulation| {
             let world = simulation.world();
-            let violation = violation_of(world)?;
-            let words = lang.violation(&violation);
-            let facts = [words.before, words.now];
-            let facts: Vec<Fact> = facts
-                .into_iter()
-                .zip(violation.evidence.iter())
-                .map(|(sentence, evidence)| {
-                    fact(world, (&violation, evidence), capital(sentence), lang)
-                })
-                .collect();
-            let event = simulation.timeline().head().events;
-            Some((lang.invariant(violation.invariant), facts, event))
+            let invariant = world.violation()?.invariant;
+            let note = match invariant {
+                Invariant::Determinism => Some(lang.two_runs_differ()),
+                _ => simulation.is_ended_by_judge().then(|| lang.found_by_judge()),
+            };
+            Some((lang.invariant(invariant), Fact::of(world, lang)?, note, world.events_handled()))
         })
     });
-    let Some((invariant, facts, event)) = &*view else { return Html::default() };
+    let Some((invariant, facts, note, event)) = &*view else { return Html::default() };
     let before = SessionAction::GoToEvent(event.saturating_sub(1));
     html! {
         <>
@@ -69,58 +102,37 @@ pub(super) fn Broken(panel: &PanelProps) -> Html {
                     { lang.share() }
                 </button>
             </p>
+            if let Some(note) = note { <p class="hint found-by">{ *note }</p> }
         </>
     }
 }
 
-fn fact(
-    world: &World,
-    (violation, evidence): (&Violation, &Evidence),
-    sentence: String,
-    lang: Lang,
-) -> Fact {
-    let mut peers = evidence.peers();
-    let is_vote = matches!(
-        evidence,
-        Evidence::Voted { .. } | Evidence::SendsVote { .. } | Evidence::VotesFor { .. }
-    );
-    let goes_on = peers.is_empty() || matches!(evidence, Evidence::VotesFor { .. });
-    if goes_on && violation.peer > 0 {
-        // A sentence such as "It votes for …" does not name its subject. The subject is the peer
-        // that broke the invariant.
-        peers.insert(0, violation.peer);
-    }
-    let raft = |id: u64| Some(world.node(id)?.peer()?.raft());
-    let leads = |id: u64| raft(id).is_some_and(|raft| raft.role() == raft_core::StateRole::Leader);
-    let term = peers.first().and_then(|&id| raft(id)).map_or(0, raft_core::Raft::term);
-    let entry = violation.entry.filter(|entry| sentence.contains(&lang.at(*entry)));
-    let peers = peers.into_iter().filter(|&id| world.node(id).is_some());
-    let peers = peers.take(5).map(|id| (id, leads(id))).collect();
-    Fact { sentence, peers, is_vote, culprit: violation.peer, term, entry }
-}
-
 fn figure(fact: &Fact) -> Html {
     let count = i32::try_from(fact.peers.len()).unwrap_or(1);
-    let peer = |(at, &(id, leads)): (i32, &(u64, bool))| {
-        let look = if leads { SmallPeer::Leader } else { SmallPeer::Follower };
-        let wrong = id == fact.culprit || fact.culprit == 0;
-        small_peer(
-            (130 + (2 * at - count + 1) * 38, 46),
-            18,
-            look,
-            (Some(id.into()), fact.term, wrong),
-        )
+    // Half the distance between two peers. Only a pair needs room for an arrow.
+    let step = if count > 2 { 25 } else { 38 };
+    let peer = |(at, &FactPeer { id, role, term }): (i32, &FactPeer)| {
+        let look = match role {
+            Some(StateRole::Leader) => SmallPeer::Leader,
+            Some(StateRole::Candidate | StateRole::PreCandidate) => SmallPeer::Candidate,
+            Some(StateRole::Follower) => SmallPeer::Follower,
+            None => SmallPeer::Down,
+        };
+        let place = (130 + (2 * at - count + 1) * step, 46);
+        small_peer(place, 18, look, (Some(id.into()), term, id == fact.culprit))
     };
     // Make the picture only as wide as its peers, so that they are large on a phone.
-    let half = 38 * count.max(1);
+    let half = step * count;
     html! {
         <figure>
-            <svg viewBox={format!("{} 8 {} 68", 130 - half, 2 * half)} aria-hidden="true">
-                if fact.is_vote && count == 2 {
-                    <path class="arrow" d="M121 46h18m-6-6 6 6-6 6" />
-                }
-                { for (0..).zip(&fact.peers).map(peer) }
-            </svg>
+            if count > 0 {
+                <svg viewBox={format!("{} 8 {} 68", 130 - half, 2 * half)} aria-hidden="true">
+                    if fact.is_vote && count == 2 {
+                        <path class="arrow" d="M121 46h18m-6-6 6 6-6 6" />
+                    }
+                    { for (0..).zip(&fact.peers).map(peer) }
+                </svg>
+            }
             if let Some(entry) = fact.entry {
                 <span class={classes!("cell", "stored", term_class(entry.term))}>
                     <span>{ shortened(&entry.index.to_string(), 8) }</span>

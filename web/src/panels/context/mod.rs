@@ -2,9 +2,9 @@
 //! panel shows the verdict on a recording, a broken invariant, or suggestions of what to try.
 
 mod about;
-mod about_model;
+pub(crate) mod about_model;
 mod about_recorded;
-mod broken;
+pub(crate) mod broken;
 mod live;
 mod outcomes;
 mod try_this;
@@ -13,11 +13,12 @@ mod verdict;
 use yew::prelude::*;
 
 use self::about::About;
-use self::broken::Broken;
+use self::broken::{Broken, violation_elsewhere};
 use self::try_this::TryThis;
 use self::verdict::Verdict;
 use crate::model::simulation::Simulation;
-use crate::ui::PanelProps;
+use crate::session::RecordingAction;
+use crate::ui::{PanelProps, UiAction};
 use crate::widgets::deferred::Deferred;
 
 #[component]
@@ -27,11 +28,17 @@ pub(crate) fn Context(panel: &PanelProps) -> Html {
     let content = match &panel.selected {
         Some(selected) => html! { <About panel={panel.clone()} selected={selected.clone()} /> },
         None if panel.session.is_live() && !has_finding => live::live_actions(panel),
+        None if panel.session.read_checks(|checks| checks.is_outdated) => outdated(panel),
         None if panel.session.read(Simulation::is_recording) => {
             html! { <Deferred<Verdict> ..panel.clone() /> }
         }
         None if is_broken => html! { <Broken ..panel.clone() /> },
-        None => html! { <TryThis ..panel.clone() /> },
+        None => html! {
+            <>
+                { panel.session.read_checks(|checks| violation_elsewhere(checks, panel)) }
+                <TryThis ..panel.clone() />
+            </>
+        },
     };
     // Keep a selection or a broken invariant visible while the diagram is open.
     let wanted = (panel.selected.is_some() || is_broken).then_some("wanted");
@@ -39,5 +46,19 @@ pub(crate) fn Context(panel: &PanelProps) -> Html {
         <section class={classes!("context", wanted)} aria-label={panel.lang.panels()}>
             { content }
         </section>
+    }
+}
+
+/// Stands in for the verdict on a log whose patterns have changed since it was played.
+fn outdated(panel: &PanelProps) -> Html {
+    let onclick = panel.does::<MouseEvent>(UiAction::Recordings(RecordingAction::OpenLog));
+    html! {
+        <>
+            <header>
+                <h2>{ panel.lang.patterns_changed() }</h2>
+                <p class="hint">{ panel.lang.patterns_changed_hint() }</p>
+            </header>
+            <p class="acts"><button class="main" {onclick}>{ panel.lang.play_log() }</button></p>
+        </>
     }
 }

@@ -82,7 +82,7 @@ fn card(
             let action = match &suggestion {
                 Suggestion::AwaitLeader => None,
                 Suggestion::LookInside => Some(UiAction::Show(Tool::Inside)),
-                Suggestion::Lesson(id) => Lesson::by_id(id)
+                Suggestion::Lesson(topic) => Lesson::by_id(topic.id())
                     .map(|lesson| UiAction::Act(SessionAction::StartLesson(lesson))),
                 Suggestion::Reload => return crate::platform::window::reload(),
                 // Build the commands from the current world, which may have changed since the
@@ -97,7 +97,10 @@ fn card(
             }
         })
     };
-    let is_write = matches!(suggestion, Suggestion::Write | Suggestion::AskOldLeader(_));
+    let is_write = matches!(
+        suggestion,
+        Suggestion::Write | Suggestion::AskOldLeader(_) | Suggestion::AskNewLeader(_)
+    );
     html! {
         <button
             key={at} class="try" {onclick} data-repeats={is_write.then_some("")}
@@ -148,7 +151,10 @@ fn picture(suggestion: &Suggestion, term: u64, write: &str) -> Html {
                 { small_peer((110, 40), 14, SmallPeer::Follower, (None, term, false)) }
             </>
         },
-        Suggestion::Write | Suggestion::KeepWriting | Suggestion::AskOldLeader(_) => html! {
+        Suggestion::Write
+        | Suggestion::KeepWriting
+        | Suggestion::AskOldLeader(_)
+        | Suggestion::AskNewLeader(_) => html! {
             <>
                 <path class="path asks" d="M34 43h90" />
                 <rect class="client-box" x="14" y="31" width="28" height="24" rx="6" />

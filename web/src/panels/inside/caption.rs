@@ -9,8 +9,8 @@ use yew::prelude::*;
 use crate::explain::InsideQuestion;
 use crate::explain::caption::{cluster_words, inside_words};
 use crate::model::narration::Scope;
-use crate::session::background_jobs;
-use crate::ui::{Dialog, PanelProps, UiAction};
+use crate::session::failures::Opening;
+use crate::ui::{Dialog, PanelProps, Tool, UiAction};
 
 /// The bug of the zoo whose peers send before their write is durable.
 const SENDS_FIRST: u32 = 17;
@@ -54,11 +54,10 @@ pub(super) fn caption(panel: &PanelProps) -> Html {
 fn open_bug(panel: &PanelProps) -> Callback<MouseEvent> {
     let (session, on) = (Rc::clone(&panel.session), panel.on.clone());
     Callback::from(move |_| {
-        let minimal = MinimalScenario::of(SENDS_FIRST);
-        if minimal
-            .is_some_and(|it| background_jobs::open_bug_demo(&session, &it.scenario()).is_ok())
-        {
-            on.emit(UiAction::LeaveTools);
-        }
+        let (Some(minimal), on) = (MinimalScenario::of(SENDS_FIRST), on.clone()) else { return };
+        // A link in a caption has no room for an error. The list of bugs shows it.
+        session.open_failure(minimal.scenario(), Opening::Demo, move |opened| {
+            on.emit(opened.map_or(UiAction::Show(Tool::Bugs), |()| UiAction::LeaveTools));
+        });
     })
 }

@@ -9,7 +9,8 @@ use yew::prelude::*;
 use super::last_read::last_read;
 use crate::i18n::Lang;
 use crate::lessons::words::Thing;
-use crate::model::entry_text::NO_OP;
+use crate::model::entry_text::{CARD, NO_OP};
+use crate::model::fitted_text::columns_of;
 use crate::model::peer_log::saved_term_and_vote;
 use crate::model::stored_keys::StoredKeys;
 use crate::panels::logs::{Cell, LogRow, LogView};
@@ -29,6 +30,11 @@ pub(super) const COLUMNS_MAX: u64 = 9;
 /// The widths of the peer's sign and of the narrowest entry, in layout units.
 const PEER_WIDTH: f64 = 64.0;
 const ENTRY_WIDTH: f64 = 48.0;
+/// The widths of an entry's term, and of a character in the smallest type that is still easy to read.
+const TERM_WIDTH: f64 = 18.0;
+const CHARACTER_WIDTH: f64 = 6.6;
+/// The fewest characters that an entry keeps, as in `no-op`. Such a text fits the narrowest entry.
+const ROOM_MIN: usize = 5;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct LessonLogsProps {
@@ -74,15 +80,10 @@ pub(super) fn LessonLogs(props: &LessonLogsProps) -> Html {
     let (panel, lang) = (&props.panel, props.panel.lang);
     let frame = use_node_ref();
     let size = use_element_size(&frame);
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few columns")]
-    let fitting = (((size.units().0 - PEER_WIDTH) / ENTRY_WIDTH) as u64)
-        .clamp(COLUMNS_MIN, props.columns_max);
     let view = use_view(|| {
         panel.session.read(|now| {
             let world = now.world();
-            let all = LogView::of(world, None, fitting);
-            let used = (all.newest + 1).saturating_sub(all.first).clamp(COLUMNS_MIN, fitting);
-            let logs = LogView::of(world, Some(all.first), used);
+            let logs = fitted_logs(world, size.units().0 - PEER_WIDTH, props.columns_max);
             let notes: Vec<_> = logs.lanes.iter().map(|lane| notes(world, lane)).collect();
             let snapshot = is_compacted(&logs).then(|| snapshot(world, lang)).flatten();
             (logs, notes, snapshot)
@@ -114,6 +115,23 @@ pub(super) fn LessonLogs(props: &LessonLogsProps) -> Html {
             if props.shows_read { { panel.session.read(|now| last_read(now.world(), lang)) } }
         </div>
     }
+}
+
+/// The newest entries that fit into `width`. Long texts get fewer columns, and are shortened only if
+/// the fewest columns are still too narrow.
+#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few columns")]
+fn fitted_logs(world: &World, width: f64, columns_max: u64) -> LogView {
+    let fitting = |entry_width: f64| ((width / entry_width) as u64).clamp(COLUMNS_MIN, columns_max);
+    let mut all = LogView::of(world, None, fitting(ENTRY_WIDTH));
+    let cells = all.lanes.iter().flat_map(|lane| &lane.cells).flatten();
+    let longest = cells.map(|cell| columns_of(&cell.text)).max().unwrap_or(0);
+    if longest > ROOM_MIN {
+        all = LogView::of(world, None, fitting(TERM_WIDTH + longest as f64 * CHARACTER_WIDTH));
+    }
+    let used =
+        (all.newest + 1).saturating_sub(all.first).clamp(COLUMNS_MIN, all.last + 1 - all.first);
+    let room = ((width / used as f64 - TERM_WIDTH) / CHARACTER_WIDTH).round() as usize;
+    LogView::with_room(world, Some(all.first), used, room.clamp(ROOM_MIN, CARD))
 }
 
 fn is_compacted(logs: &LogView) -> bool {
@@ -169,7 +187,11 @@ fn row(
         let is_next = props.shows_next_index && notes.next_index == Some(index);
         html! {
             <span class={classes!("slot", cell.is_none().then(|| logs.gap(lane, index)), is_next.then_some("next-index"))} role="cell">
-                if let Some(cell) = cell { { entry(cell, before, lane, props) } }
+                if let Some(cell) = cell {
+                    { entry(cell, before, lane, props) }
+                } else if index <= lane.marks.truncated {
+                    <span>{ "…" }</span>
+                }
             </span>
         }
     };
@@ -221,7 +243,8 @@ fn entry(cell: &Cell, before: Option<&Cell>, lane: &LogRow, props: &LessonLogsPr
 /// Counts the copies of the newest writes that some peer lacks, and explains the shapes if there
 /// is room.
 fn caption(logs: &LogView, shows_next_index: bool, lang: Lang) -> Html {
-    let cells = || logs.lanes.iter().flat_map(|lane| lane.cells.iter().flatten());
+    let members = || logs.lanes.iter().filter(|lane| lane.is_member);
+    let cells = || members().flat_map(|lane| lane.cells.iter().flatten());
     let newest = logs
         .lanes
         .iter()
@@ -232,8 +255,8 @@ fn caption(logs: &LogView, shows_next_index: bool, lang: Lang) -> Html {
             (cell.index, cell.term) == (write.index, write.term) && cell.stable != Some(false)
         };
         let copies = cells().filter(is_copy).count();
-        let count = lang.known_copies(&write.text, copies, logs.lanes.len());
-        if (1..logs.lanes.len()).contains(&copies) && !counts.contains(&count) {
+        let count = lang.known_copies(&write.text, copies, members().count());
+        if (1..members().count()).contains(&copies) && !counts.contains(&count) {
             counts.push(count);
         }
     }

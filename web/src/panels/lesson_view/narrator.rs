@@ -6,6 +6,7 @@ use yew::prelude::*;
 use super::words::marked_text;
 use super::{does, is_guessing};
 use crate::explain::{EventDetails, main_happening_since};
+use crate::i18n::gap_after;
 use crate::lessons::words::Thing;
 use crate::lessons::{LessonAction, LessonPlayer, Prompt, QuestionView, StepView};
 use crate::model::violations::violation_of;
@@ -35,7 +36,7 @@ pub(super) fn narrator(
             <div class={classes!("narrator-text", is_long.then_some("long"))} tabindex="0">
                 <p role="status">
                     { marked(&view.text) }
-                    if !view.asks.is_empty() { { lang.between_sentences() }<strong>{ marked(&view.asks) }</strong> }
+                    if !view.asks.is_empty() { { gap_after(&view.text) }<strong>{ marked(&view.asks) }</strong> }
                 </p>
                 <p class="narrator-notes">
                     if let Some(broken) = broken {

@@ -12,6 +12,7 @@ use crate::model::entry_text::{CARD, entry_text_within};
 use crate::model::key_writes::{command_of, writes_key};
 use crate::model::peer_label::peer_name;
 use crate::model::peer_log::{LogProgress, entries, marks, term_at};
+use crate::model::stores::members;
 use crate::model::violations::{finding_here, violation_peers};
 
 /// An entry in the log of one peer.
@@ -44,6 +45,7 @@ pub(crate) struct LogRow {
     pub(crate) up: bool,
     /// The machine runs, but has no peer.
     pub(crate) is_spare: bool,
+    pub(crate) is_member: bool,
     pub(crate) leader: bool,
     /// The peer's term. It cannot be read from the entries, because in a recording a leader may
     /// have no entry of its own term.
@@ -95,7 +97,7 @@ impl LogView {
         let marks =
             |(id, node)| world.recorded_peer(id).map_or_else(|| marks(node), recorded::marks);
         let marks: Vec<LogProgress> = world.nodes().map(marks).collect();
-        let culprits = violation_peers(world);
+        let (culprits, members) = (violation_peers(world), members(world));
         let newest = marks.iter().map(|marks| marks.last).max().unwrap_or(0);
         let oldest = marks.iter().map(|marks| marks.truncated).min().unwrap_or(0);
         let oldest = oldest.max(before_first) + 1;
@@ -115,6 +117,7 @@ impl LogView {
             marked: culprits.contains(&id),
             up: world.recorded_peer(id).map_or(node.peer().is_some(), |peer| !peer.is_down),
             is_spare: world.recording().is_none() && node.is_up() && node.peer().is_none(),
+            is_member: members.contains(&id),
             term: world.term(id),
             leader: world.role(id) == Some(StateRole::Leader),
             cells: match world.recorded_peer(id) {
@@ -124,10 +127,11 @@ impl LogView {
             marks,
         });
         let mut lanes: Vec<LogRow> = lanes.collect();
-        if world.recording().is_none() {
+        // Once an invariant is broken, a committed entry no longer has to win.
+        if world.recording().is_none() && world.violations().is_empty() {
             mark_conflicts(world, &mut lanes);
         }
-        let copies = leader.and_then(|leader| copies(world, leader));
+        let copies = leader.and_then(|leader| copies(world, leader, &members));
         let disputed = match finding_here(world) {
             Some(finding) => finding.index,
             None => world.violation().and_then(|violation| Some(violation.entry?.index)),
@@ -204,7 +208,7 @@ fn cell(
 
 /// Counts the peers that have the leader's newest entry on disk. This is the true count. The leader
 /// learns it a little later, from the followers' answers.
-fn copies(world: &World, leader: &Node) -> Option<Copies> {
+fn copies(world: &World, leader: &Node, members: &[u64]) -> Option<Copies> {
     let raft = leader.peer()?.raft();
     let newest = raft.log().last_id().ok()?;
     let index = newest.index;
@@ -212,7 +216,8 @@ fn copies(world: &World, leader: &Node) -> Option<Copies> {
         let on_disk = marks(node).stabled >= index;
         on_disk && entries(node, index, index).iter().any(|entry| entry.term == newest.term)
     };
-    let (count, peers) = (world.nodes().filter(has).count(), raft.tracker().iter().count());
+    let holders = world.nodes().filter(|it| members.contains(&it.0) && has(it));
+    let (count, peers) = (holders.count(), members.len());
     let text = entries(leader, index, index).first().map(|it| entry_text_within(it, 2 * CARD))?;
     (count < peers).then_some(Copies { index, text, count, peers })
 }

@@ -25,17 +25,18 @@ pub(super) struct Sign {
 }
 
 impl Sign {
-    fn of(icon: Icon, weight: u8) -> Self {
+    pub(super) const VIOLATION: Self = Self::of(Icon::Alert, 5);
+
+    const fn of(icon: Icon, weight: u8) -> Self {
         Self { icon, weight, is_wide_only: false }
     }
 }
 
-/// Returns the sign for a mark of the timeline: a broken invariant, a new leader or a crash.
+/// Returns the sign for a mark of the timeline: a new leader or a crash.
 /// Network changes get their signs from `of_commands`, because a command has more details than its
 /// mark. A recording has no commands, so for a recording this function returns those signs, too.
 pub(super) fn of_mark(kind: MarkKind, is_recorded: bool) -> Option<Sign> {
     Some(match kind {
-        MarkKind::Violation => Sign::of(Icon::Alert, 5),
         MarkKind::Leader => Sign::of(Icon::Crown, 4),
         MarkKind::Crash | MarkKind::Failure => Sign::of(Icon::Crash, 3),
         MarkKind::Partition if is_recorded => Sign::of(Icon::Wall, 2),

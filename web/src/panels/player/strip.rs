@@ -1,7 +1,6 @@
 //! The history strip, and the cursor that marks the current time on it.
 
 use raft_sim::Moment;
-use raft_sim::timeline::Timeline;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -32,11 +31,9 @@ type Seen = Option<((u64, StripKey), PtrEq<StripView>)>;
 /// slow, because long runs have many marks.
 fn read_again(
     seen: &mut Seen,
-    run_id: u64,
-    timeline: &Timeline,
+    now: (u64, StripKey),
     read: impl FnOnce() -> StripView,
 ) -> PtrEq<StripView> {
-    let now = (run_id, StripKey::of(timeline));
     match seen {
         Some((last, view)) if *last == now => view.clone(),
         _ => seen.insert((now, PtrEq::new(read()))).1.clone(),
@@ -49,16 +46,16 @@ pub(super) fn Strip(props: &StripProps) -> Html {
     let lang = panel.lang;
     let (seen, seen_beside) = (use_mut_ref(Seen::default), use_mut_ref(Seen::default));
     let run_id = panel.session.run_id();
-    let view = panel.session.read(|simulation| {
-        let timeline = simulation.timeline();
-        read_again(&mut seen.borrow_mut(), run_id, timeline, || StripView::of(timeline))
+    let view = panel.session.read_checks(|checks| {
+        let key = StripKey::of(checks.simulation().timeline(), checks.breaches.len());
+        read_again(&mut seen.borrow_mut(), (run_id, key), || StripView::of(checks))
     });
     let beside = panel.session.jobs().read(|run| {
         // The comparison strip uses the time range of the main strip. So its cache key must change
         // when the end of the main strip changes.
         let key = run_id * 1_000_000 + view.to_us / 1_000;
         let read = || StripView::beside(run.timeline(), &view);
-        read_again(&mut seen_beside.borrow_mut(), key, run.timeline(), read)
+        read_again(&mut seen_beside.borrow_mut(), (key, StripKey::of(run.timeline(), 0)), read)
     });
     let (now_us, is_past) =
         panel.session.read(|simulation| (simulation.world().now_us(), simulation.is_in_the_past()));
@@ -89,7 +86,7 @@ pub(super) fn Strip(props: &StripProps) -> Html {
                 <rect class="now" x={percent(now)} y="8" width="3" height="36" rx="1.5" />
             </svg>
             <input
-                type="range" class="scrubber" aria-label={lang.moment()} oninput={scrub}
+                type="range" class="scrubber" aria-label={lang.moment()} oninput={scrub} onpointerup={give_up_focus}
                 aria-valuetext={format!("{}.{:03} s", now_us / 1_000_000, now_us / 1_000 % 1_000)}
                 min={(view.from_us / 1_000).to_string()} max={view.to_us.div_ceil(1_000).to_string()}
                 value={(now_us / 1_000).to_string()}
@@ -111,6 +108,12 @@ pub(super) fn Strip(props: &StripProps) -> Html {
             }
         </div>
     }
+}
+
+/// After a drag, the arrow keys step through the run again. The slider would move by a millisecond.
+#[expect(clippy::needless_pass_by_value, reason = "yew calls it")]
+fn give_up_focus(event: PointerEvent) {
+    let _ = event.target_unchecked_into::<HtmlInputElement>().blur();
 }
 
 /// Marks the two facts of a finding with the numbers that their lines have in the code editor.

@@ -4,6 +4,7 @@
 use raft_sim::timeline::{Mark, MarkKind, Timeline};
 
 use super::signs::{Sign, of_commands, of_mark, with_room};
+use crate::model::violations::ChecksView;
 
 /// Positions on the strip go from 0 (the left edge) to this number (the right edge).
 pub(super) const WIDTH: u64 = 10_000;
@@ -54,7 +55,7 @@ pub(super) struct StripKey {
     branch: u64,
     branches: usize,
     commands: usize,
-    broken: bool,
+    violations: usize,
     to_us: u64,
     /// The position of the timeline's head, rounded down to 1/400 of the strip's width. So the
     /// strip is not rebuilt for each small step.
@@ -63,14 +64,14 @@ pub(super) struct StripKey {
 }
 
 impl StripKey {
-    pub(super) fn of(timeline: &Timeline) -> Self {
+    pub(super) fn of(timeline: &Timeline, violations: usize) -> Self {
         let (from_us, to_us) = ends(timeline);
         let head = timeline.head_world();
         Self {
             branch: timeline.branch().id(),
             branches: timeline.branches().len(),
-            commands: head.scenario().commands.len(),
-            broken: head.violation().is_some(),
+            commands: timeline.branch().commands().count(),
+            violations,
             to_us,
             head: place(timeline.head().at_us, from_us, to_us) / 25,
             leader: head.leader(),
@@ -90,16 +91,17 @@ fn ends(timeline: &Timeline) -> (u64, u64) {
 }
 
 impl StripView {
-    pub(super) fn of(timeline: &Timeline) -> Self {
-        Self::between(timeline, ends(timeline))
+    pub(super) fn of(checks: &ChecksView<'_>) -> Self {
+        let timeline = checks.simulation().timeline();
+        Self::between(timeline, ends(timeline), &checks.times_us())
     }
 
     /// Builds the view of a comparison run, with the time range of the strip `own`.
     pub(super) fn beside(timeline: &Timeline, own: &Self) -> Self {
-        Self::between(timeline, (own.from_us, own.to_us))
+        Self::between(timeline, (own.from_us, own.to_us), &[])
     }
 
-    fn between(timeline: &Timeline, (from_us, to_us): (u64, u64)) -> Self {
+    fn between(timeline: &Timeline, (from_us, to_us): (u64, u64), violations_us: &[u64]) -> Self {
         let (tape, head_us) = (timeline.tape(), timeline.head().at_us);
         let place = |at_us: u64| place(at_us, from_us, to_us);
         let led = tape.leaderships_between(from_us, head_us);
@@ -107,12 +109,14 @@ impl StripView {
             led.map(|led| (place(led.from_us), place(led.until_us.unwrap_or(head_us)), led.term));
         let is_recorded = timeline.world().recording().is_some();
         let happened = |mark: &Mark| Some((place(mark.at_us), of_mark(mark.kind, is_recorded)?));
-        let commands = &timeline.head_world().scenario().commands;
+        let commands = &timeline.scenario().commands;
         let done = of_commands(commands)
             .filter(|(at_us, _)| (from_us..=head_us).contains(at_us))
             .map(|(at_us, sign)| (place(at_us), sign));
         let signs = tape.marks_between(from_us, head_us).filter_map(happened).chain(done);
-        let signs = with_room(signs.collect());
+        let violations = violations_us.iter().filter(|at_us| **at_us <= to_us);
+        let signs =
+            with_room(signs.chain(violations.map(|at| (place(*at), Sign::VIOLATION))).collect());
         let mut writes: Vec<u64> = tape
             .requests_between(from_us, head_us)
             .filter(|mark| mark.kind == MarkKind::Done)
@@ -173,6 +177,10 @@ mod tests {
     use crate::widgets::icon::Icon;
     use raft_sim::{Command, LinkFault, Links, Op, Scenario, World};
 
+    fn strip_of(timeline: &Timeline) -> StripView {
+        StripView::between(timeline, ends(timeline), &[])
+    }
+
     #[test]
     fn a_link_that_is_cut_and_mended_by_hand_has_its_signs() {
         let mut timeline = Timeline::new(World::new(&Scenario::new(7)).unwrap());
@@ -188,7 +196,7 @@ mod tests {
             timeline.run_until(at_us, || true);
             timeline.apply(Command::Link { on, fault }).unwrap();
         }
-        let signs = StripView::of(&timeline).signs;
+        let signs = strip_of(&timeline).signs;
         let signs: Vec<_> = signs.iter().map(|sign| sign.1.icon).collect();
         assert_eq!(signs, [Icon::Crown, Icon::Wall, Icon::Heal, Icon::Drop]);
     }
@@ -203,7 +211,7 @@ mod tests {
         timeline.run_until(3_000_000, || true);
         timeline.apply(Command::Crash { peer: leader }).unwrap();
         timeline.run_until(6_000_000, || true);
-        let view = StripView::of(&timeline);
+        let view = strip_of(&timeline);
         assert!(view.bands.len() >= 3, "{:?}", view.bands);
         assert!(view.bands.windows(2).all(|pair| pair[0].to == pair[1].from));
         let last = view.bands.last().unwrap();
@@ -213,8 +221,9 @@ mod tests {
         assert!(signs.contains(&Icon::Crown) && signs.contains(&Icon::Crash), "{signs:?}");
         assert_eq!(view.writes.len(), 1);
         timeline.go_to_time(2_000_000);
+        assert_eq!(strip_of(&timeline), view, "the past shows the same strip");
         timeline.apply(Command::Crash { peer: 1 }).unwrap();
-        assert_eq!(StripView::of(&timeline).branches.len(), 1);
+        assert_eq!(strip_of(&timeline).branches.len(), 1);
     }
 
     #[test]

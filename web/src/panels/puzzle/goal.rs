@@ -4,6 +4,7 @@ use raft_sim::{Command, Op};
 use yew::prelude::*;
 
 use super::does;
+use crate::model::stores::members;
 use crate::puzzles::{Attempt, HINTS, MINUTES_MAX};
 use crate::session::{PuzzleAction, SessionAction};
 use crate::ui::{PanelProps, UiAction};
@@ -34,7 +35,7 @@ pub(super) fn goal(attempt: &Attempt, panel: &PanelProps) -> Html {
 fn requests(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let (peers, sent) =
-        panel.session.read(|now| (now.world().scenario().peers, now.world().last_request()));
+        panel.session.read(|now| (members(now.world()), now.world().last_request()));
     let write = Op::Put { key: KEY.into(), value: (sent + 1).to_string() };
     let row = |label: &'static str, op: &Op| {
         let button = |peer: u64| {
@@ -42,7 +43,7 @@ fn requests(panel: &PanelProps) -> Html {
             let onclick = panel.does::<MouseEvent>(UiAction::Act(SessionAction::Command(command)));
             html! { <button class="soft" {onclick} aria-label={format!("{label} {peer}")}>{ peer }</button> }
         };
-        html! { <span><span>{ label }</span>{ for (1..=peers).map(button) }</span> }
+        html! { <span><span>{ label }</span>{ for peers.iter().copied().map(button) }</span> }
     };
     html! {
         <p class="puzzle-requests" >

@@ -100,5 +100,5 @@ fn facts(panel: &PanelProps) -> Html {
         return Html::default();
     };
     let sentences = [words.before, words.now].map(|fact| lang.with_stop(&capital(fact)));
-    html! { <p class="hint">{ sentences.join(lang.between_sentences()) }</p> }
+    html! { <p class="hint">{ sentences.join(lang.word_gap()) }</p> }
 }

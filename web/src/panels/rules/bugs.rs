@@ -1,18 +1,17 @@
 //! The list of known bugs, each of which breaks an invariant. The user can open a short run that
 //! shows a bug, or restart the current run with the bug.
 
-use std::rc::Rc;
-
 use raft_sim::bugs::MinimalScenario;
 use raft_sim::sorting;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::model::{BugRow, bugs};
-use super::{does, refusal};
+use super::{does, refusal, shows_failure};
 use crate::i18n::{Lang, capital};
 use crate::session::background_jobs;
-use crate::ui::{PanelProps, Tool, UiAction};
+use crate::session::failures::Opening;
+use crate::ui::{PanelProps, Tool};
 use crate::widgets::deferred::Deferred;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::rows::{move_along, reached};
@@ -21,10 +20,8 @@ use crate::widgets::tool_frame::ToolFrame;
 #[component]
 pub(crate) fn Bugs(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let (settings, running) = panel.session.read(|simulation| {
-        let scenario = simulation.world().scenario();
-        (scenario.settings, scenario.bug)
-    });
+    let (settings, running) = (panel.session)
+        .read_checks(|checks| (checks.simulation().world().scenario().settings, checks.bug()));
     // Building the rows checks every bug, so do this only when the settings change.
     let rows = use_memo(settings, |settings| bugs(*settings));
     let words = use_state_eq(String::new);
@@ -111,18 +108,9 @@ fn BugRows(props: &BugRowsProps) -> Html {
 /// other restarts the current run with or without the bug.
 fn lens(row: &BugRow, running: Option<u32>, problem: &super::Problem, panel: &PanelProps) -> Html {
     let (id, lang) = (row.id, panel.lang);
-    let see = {
-        let (on, problem) = (panel.on.clone(), problem.clone());
-        let session = Rc::clone(&panel.session);
-        Callback::from(move |_: MouseEvent| {
-            let Some(minimal) = MinimalScenario::of(id) else { return };
-            match background_jobs::open_bug_demo(&session, &minimal.scenario()) {
-                // Close the tool, so that the user sees the logs and the broken invariant.
-                Ok(()) => on.emit(UiAction::LeaveTools),
-                Err(error) => problem.set(Some(lang.reason(&error))),
-            }
-        })
-    };
+    let see = MinimalScenario::of(id)
+        .map(|minimal| shows_failure(panel, problem, Opening::Demo, |_| minimal.scenario()));
+    let is_opening = panel.session.jobs().is_opening_failure();
     let is_on = running == Some(id);
     let wanted = (!is_on).then_some(id);
     let switch =
@@ -130,7 +118,6 @@ fn lens(row: &BugRow, running: Option<u32>, problem: &super::Problem, panel: &Pa
     let note = match row.missing {
         Some(why) => Some(lang.bug_missing(lang.reason(why))),
         None if !row.has_scenario => Some(lang.bug_rare().into()),
-        None if !row.checked_by_page => Some(lang.bug_judged().into()),
         None if row.other_settings => Some(lang.bug_settings().into()),
         None => None,
     };
@@ -146,7 +133,9 @@ fn lens(row: &BugRow, running: Option<u32>, problem: &super::Problem, panel: &Pa
                 if let Some(note) = note { { " · " }{ note } }
             </p>
             <p class="acts">
-                <button class="main" onclick={see} disabled={!row.has_scenario}>{ lang.see_it() }</button>
+                <button class="main" onclick={see} disabled={!row.has_scenario} aria-busy={is_opening.then_some("true")}>
+                    { lang.see_it() }
+                </button>
                 <button class="soft" onclick={switch} disabled={is_missing}>
                     { if is_on { lang.stop_bug() } else { lang.try_it() } }
                 </button>

@@ -5,17 +5,19 @@ use std::rc::Rc;
 
 use raft_sim::bugs::ZOO;
 use raft_sim::internal::{CheckTiming, InvariantGroup, InvariantRow};
-use raft_sim::search::{RunVerdict, with_final_heal};
+use raft_sim::search::RunVerdict;
 use raft_sim::{Invariant, Violation, World};
 use yew::prelude::*;
 
-use super::model::{ChecksView, InvariantLine, InvariantState, ViolationView, group_name};
-use super::{does, refusal};
+use super::model::{InvariantLine, InvariantList, ViolationView, group_name};
+use super::{Problem, does, refusal, shows_failure};
 use crate::i18n::{Lang, ViolationWords, capital, grouped};
 use crate::model::peer_label::peer_name;
 use crate::model::simulation::Simulation;
+use crate::model::violations::{InvariantState, Status};
 use crate::session::SessionAction;
 use crate::session::background_jobs::{self, VerdictState};
+use crate::session::failures::Opening;
 use crate::ui::{Dialog, PanelProps, Selection, Tool, UiAction, use_view};
 use crate::widgets::deferred::Deferred;
 use crate::widgets::icon::{Icon, icon};
@@ -28,12 +30,7 @@ use crate::widgets::tool_frame::ToolFrame;
 pub(crate) fn Rules(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let verdict = panel.session.jobs().verdict();
-    let judged = match &verdict {
-        Some(VerdictState::Judged(judged)) => Some(judged),
-        _ => None,
-    };
-    let view =
-        use_view(|| panel.session.read(|simulation| ChecksView::of(simulation.timeline(), judged)));
+    let view = use_view(|| panel.session.read_checks(InvariantList::of));
     let problem = use_state(|| None::<String>);
     let group = use_state_eq(InvariantGroup::default);
     // The invariant that is explained in the box below the list.
@@ -70,14 +67,13 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
     let violation = view.broken.iter().find(|broken| Some(broken.violation.invariant) == *chosen);
     let is_own = !panel.session.read(Simulation::is_recording);
     let lens = match (violation, explained) {
-        (Some(violation), _) => Some(broken_invariant(violation, panel)),
+        (Some(violation), _) => Some(broken_invariant(violation, &problem, panel)),
         (None, Some(line)) => Some(about_invariant(line, lang)),
         (None, None) => {
             (is_own && *group == InvariantGroup::AtTheEnd).then(|| judge(verdict.as_ref(), panel))
         }
     };
-    let hides_bug = panel.session.puzzle().is_some();
-    let doors = (is_own && !hides_bug).then(|| doors(lens.is_some(), panel));
+    let doors = (is_own && panel.session.puzzle().is_none()).then(|| doors(lens.is_some(), panel));
     html! {
         <ToolFrame panel={panel.clone()} title={lang.rules_heading()} aside={summary(&view, lang)}>
             <Segments
@@ -86,13 +82,13 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
                 chosen={InvariantGroup::ALL.iter().position(|each| *each == *group)}
                 on_choose={on_group}
             />
-            if let Some(bug) = view.bug.filter(|_| !hides_bug) {
+            if let Some(bug) = view.bug {
                 <p class="on-purpose">
                     { lang.running_bug(lang.bug(bug).unwrap_or_default()) }
                     <button class="link" onclick={honest}>{ lang.stop_bug() }</button>
                 </p>
             }
-            if view.lost { <p class="on-purpose">{ lang.disk_lost() }</p> }
+            if view.has_lost_data { <p class="on-purpose">{ lang.disk_lost() }</p> }
             { refusal(&problem) }
             <Deferred<InvariantRows>
                 invariants={view.invariants.iter().filter(|line| InvariantRow::of(line.invariant).group == *group).copied().collect::<Vec<_>>()}
@@ -105,11 +101,14 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
 }
 
 /// Shows the number of invariants that hold.
-fn summary(view: &ChecksView, lang: Lang) -> Html {
+fn summary(view: &InvariantList, lang: Lang) -> Html {
     let events = grouped(view.events);
-    if !view.broken.is_empty() {
-        let text = lang.rules_hold_but(view.broken.len(), events);
-        return html! { <span class="some-broken">{ text }</span> };
+    let broken = match view.status {
+        Status::Violated { count, .. } => count,
+        _ => view.broken.len(),
+    };
+    if broken > 0 {
+        return html! { <span class="some-broken">{ lang.rules_hold_but(broken, events) }</span> };
     }
     let holding = view.invariants.iter().filter(|line| line.state == InvariantState::Holds).count();
     html! { <span class="tabular">{ lang.rules_hold(holding, events) }</span> }
@@ -134,7 +133,7 @@ fn InvariantRows(props: &InvariantRowsProps) -> Html {
         let is_chosen = Some(invariant) == *chosen;
         let (class, sign) = match line.state {
             InvariantState::Holds => ("holds", icon(Icon::Check)),
-            InvariantState::Broken => ("broken", icon(Icon::Alert)),
+            InvariantState::Broken | InvariantState::BreaksLater => ("broken", icon(Icon::Alert)),
             _ => ("open", html! { <span class="sign" aria-hidden="true">{ "–" }</span> }),
         };
         html! {
@@ -170,6 +169,7 @@ fn state(state: InvariantState, lang: Lang) -> &'static str {
     match state {
         InvariantState::Holds => lang.rule_holds(),
         InvariantState::Broken => lang.rule_broken(),
+        InvariantState::BreaksLater => lang.rule_breaks_later(),
         InvariantState::NotJudged => lang.rule_unjudged(),
         InvariantState::NotPromised => lang.rule_not_owed(),
         InvariantState::Stopped => lang.rule_stopped(),
@@ -202,7 +202,7 @@ fn about_invariant(line: &InvariantLine, lang: Lang) -> Html {
 }
 
 /// Shows a violation: the two conflicting facts, and buttons that go to the violation.
-fn broken_invariant(broken: &ViolationView, panel: &PanelProps) -> Html {
+fn broken_invariant(broken: &ViolationView, problem: &Problem, panel: &PanelProps) -> Html {
     let (lang, violation) = (panel.lang, &broken.violation);
     let (words, time) = panel.session.read(|simulation| {
         let world = simulation.world();
@@ -223,21 +223,24 @@ fn broken_invariant(broken: &ViolationView, panel: &PanelProps) -> Html {
                 <div><dt>{ lang.fact_now() }</dt><dd>{ capital(words.now) }</dd></div>
             </dl>
             <p class="acts">
-                if let Some(event) = broken.event {
+                if let Some(moment) = broken.moment {
                     if broken.is_other_moment {
-                        <button class="main" onclick={act(SessionAction::GoToEvent(event))}>
+                        <button class="main" onclick={act(SessionAction::GoToViolation(moment))}>
                             { format!("{} ({time})", lang.go_to_violation()) }
                         </button>
                     } else {
                         <button
                             class="main"
-                            onclick={act(SessionAction::GoToEvent(event.saturating_sub(1)))}
+                            onclick={act(SessionAction::GoToEvent(moment.events.saturating_sub(1)))}
                         >
                             { lang.before_violation() }
                         </button>
                     }
                 } else {
                     <span>{ lang.judge_only() }</span>
+                    <button class="main" onclick={shows_failure(panel, problem, Opening::Demo, |session| session.read(Simulation::scenario_to_judge))}>
+                        { lang.see_it() }
+                    </button>
                 }
                 { for broken.peers.iter().map(|&id| html! {
                     <button class="soft" onclick={select(Selection::Peer(id))}>
@@ -275,10 +278,7 @@ fn judge(verdict: Option<&VerdictState>, panel: &PanelProps) -> Html {
     let ask = {
         let session = Rc::clone(&panel.session);
         Callback::from(move |_: MouseEvent| {
-            let scenario = session.read(|simulation| {
-                let timeline = simulation.timeline();
-                with_final_heal(timeline.scenario(), timeline.head().at_us)
-            });
+            let scenario = session.read(Simulation::scenario_to_judge);
             background_jobs::start_verdict(&session, &scenario);
         })
     };

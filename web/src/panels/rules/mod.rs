@@ -9,11 +9,13 @@ mod search_model;
 
 use std::rc::Rc;
 
+use raft_sim::Scenario;
 use raft_sim::timeline::TimelineError;
 use yew::prelude::*;
 
 use crate::session::Session;
-use crate::ui::PanelProps;
+use crate::session::failures::Opening;
+use crate::ui::{PanelProps, UiAction};
 
 pub(crate) use bugs::Bugs;
 pub(crate) use list::Rules;
@@ -30,6 +32,24 @@ fn does(
 ) -> Callback<MouseEvent> {
     let (session, problem, lang) = (Rc::clone(&panel.session), problem.clone(), panel.lang);
     Callback::from(move |_| problem.set(what(&session).err().map(|error| lang.reason(&error))))
+}
+
+/// Returns a click handler that opens the run in which `scenario` fails. It closes the tool, so that
+/// the user sees the logs and the two facts.
+fn shows_failure(
+    panel: &PanelProps,
+    problem: &Problem,
+    opening: Opening,
+    scenario: impl Fn(&Session) -> Scenario + 'static,
+) -> Callback<MouseEvent> {
+    let (panel, problem) = (panel.clone(), problem.clone());
+    Callback::from(move |_| {
+        let (on, problem, lang) = (panel.on.clone(), problem.clone(), panel.lang);
+        panel.session.open_failure(scenario(&panel.session), opening, move |opened| match opened {
+            Ok(()) => on.emit(UiAction::LeaveTools),
+            Err(why) => problem.set(Some(lang.reason(&why))),
+        });
+    })
 }
 
 fn refusal(problem: &Problem) -> Html {

@@ -8,13 +8,14 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::search_model::{
-    COLUMNS, Dots, FaultKind, PEERS, RUNS, SECONDS, after, bars, failing_run, held_runs,
-    usual_settings,
+    COLUMNS, Dots, FaultKind, PEERS, RUNS, SECONDS, after, bars, failing_run, first_settings,
+    held_runs,
 };
-use super::{Problem, does, refusal};
+use super::{Problem, refusal, shows_failure};
 use crate::i18n::{Lang, capital, grouped};
 use crate::model::search_progress::{SearchProgress, SearchStage};
 use crate::session::background_jobs;
+use crate::session::failures::Opening;
 use crate::ui::{PanelProps, Tool};
 use crate::widgets::deferred::Deferred;
 use crate::widgets::number_input::number_field;
@@ -28,25 +29,15 @@ const GAP: u64 = 13;
 pub(crate) fn Search(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let progress = panel.session.jobs().search();
-    let settings = use_state_eq(|| {
-        progress.as_ref().map_or_else(usual_settings, |progress| progress.settings.clone())
-    });
+    let bug = panel.session.read_checks(|checks| checks.bug());
+    let settings = use_state_eq(|| first_settings(progress.as_deref(), bug));
     let problem = use_state(|| None::<String>);
-    {
-        // The button "Go on searching" starts a search with new settings. Copy them into the
-        // editable sentence, so that it describes the search that runs.
-        let settings = settings.clone();
-        let started = progress.as_ref().map(|progress| progress.settings.clone());
-        use_effect_with(started, move |started| {
-            if let Some(started) = started {
-                settings.set(started.clone());
-            }
-        });
-    }
     let on_change = {
         let settings = settings.clone();
         use_callback((), move |changed: BugSearchSettings, ()| settings.set(changed))
     };
+    // A result is shown only below the sentence that it answers.
+    let progress = progress.filter(|progress| progress.settings == *settings);
     html! {
         <ToolFrame panel={panel.clone()} title={Tool::Search.name(lang)}>
             <Deferred<SearchSentence> settings={(*settings).clone()} {on_change} {lang} />
@@ -214,7 +205,7 @@ fn totals(progress: &SearchProgress, lang: Lang) -> String {
 /// Shows the progress or result of the search, and its actions.
 fn lens(
     progress: Option<&SearchProgress>,
-    settings: &BugSearchSettings,
+    settings: &UseStateHandle<BugSearchSettings>,
     problem: &Problem,
     panel: &PanelProps,
 ) -> Html {
@@ -229,7 +220,7 @@ fn lens(
                 (shortens(found, *tries, problem, panel), None)
             }
             SearchStage::Found { found, shrunken } => (
-                found_run(progress, (found, shrunken.as_deref()), problem, panel),
+                found_run(progress, (found, shrunken.as_deref()), settings, problem, panel),
                 shrunken.as_ref().map(|shrunken| shortened(&shrunken.sizes, lang)),
             ),
             SearchStage::Nothing => {
@@ -257,27 +248,32 @@ fn lens(
 fn waits(
     title: &'static str,
     line: String,
-    settings: &BugSearchSettings,
+    sentence: &UseStateHandle<BugSearchSettings>,
     panel: &PanelProps,
 ) -> Html {
     html! {
         <>
             <h3>{ title }</h3>
             <p>{ line }</p>
-            <p class="acts">{ start(settings, "main", panel.lang.find_start(), panel) }</p>
+            <p class="acts">{ start(sentence, sentence, "main", panel.lang.find_start(), panel) }</p>
         </>
     }
 }
 
+/// A button that starts a search with `settings`, and writes them into the `sentence`.
 fn start(
     settings: &BugSearchSettings,
+    sentence: &UseStateHandle<BugSearchSettings>,
     class: &'static str,
     name: &'static str,
     panel: &PanelProps,
 ) -> Html {
     let (session, settings) = (Rc::clone(&panel.session), settings.clone());
-    let start =
-        Callback::from(move |_: MouseEvent| background_jobs::start_search(&session, &settings));
+    let sentence = sentence.setter();
+    let start = Callback::from(move |_: MouseEvent| {
+        sentence.set(settings.clone());
+        background_jobs::start_search(&session, &settings);
+    });
     // The key differs from the stop button's key, so that a second click does not hit the stop
     // button.
     html! { <button key={name} type="button" {class} onclick={start}>{ name }</button> }
@@ -316,12 +312,14 @@ fn shortens(found: &FailingRun, tries: usize, problem: &Problem, panel: &PanelPr
 fn found_run(
     progress: &SearchProgress,
     (found, shrunken): (&FailingRun, Option<&ShrunkRun>),
+    sentence: &UseStateHandle<BugSearchSettings>,
     problem: &Problem,
     panel: &PanelProps,
 ) -> Html {
     let lang = panel.lang;
     let whole = found.scenario.commands.len();
-    let next = after(progress).map(|settings| start(&settings, "soft", lang.find_on(), panel));
+    let next =
+        after(progress).map(|settings| start(&settings, sentence, "soft", lang.find_on(), panel));
     let (line, main) = match shrunken {
         Some(shrunken) => {
             let mut line = lang.find_found(whole, shrunken.found.scenario.commands.len());
@@ -363,9 +361,8 @@ fn open(
     problem: &Problem,
     panel: &PanelProps,
 ) -> Html {
-    let found = found.clone();
-    let open =
-        does(panel, problem, move |session| background_jobs::open_failing_run(session, &found));
+    let scenario = found.scenario.clone();
+    let open = shows_failure(panel, problem, Opening::AtViolation, move |_| scenario.clone());
     html! { <button key={name} type="button" {class} onclick={open}>{ name }</button> }
 }
 

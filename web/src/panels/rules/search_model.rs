@@ -76,7 +76,18 @@ impl FaultKind {
     }
 }
 
-pub(super) fn usual_settings() -> BugSearchSettings {
+/// The settings with which the tool opens: those of the last search, unless the shown run has a bug
+/// that this search was not about.
+pub(super) fn first_settings(last: Option<&SearchProgress>, bug: Option<u32>) -> BugSearchSettings {
+    match last {
+        Some(last) if last.is_running() || bug.is_none() || last.settings.bug == bug => {
+            last.settings.clone()
+        }
+        _ => BugSearchSettings { bug, ..usual_settings() },
+    }
+}
+
+fn usual_settings() -> BugSearchSettings {
     let faults_ms = Some(20_000);
     BugSearchSettings {
         bug: None,
@@ -158,6 +169,16 @@ mod tests {
         let mut progress = SearchProgress::new(BugSearchSettings { seeds, ..usual_settings() });
         progress.searched = SearchTotals { seeds: done, ..SearchTotals::default() };
         progress
+    }
+
+    #[test]
+    fn the_tool_opens_with_the_bug_of_the_run() {
+        assert_eq!(first_settings(None, Some(5)).bug, Some(5));
+        let mut last = SearchProgress::new(BugSearchSettings { seeds: 20, ..usual_settings() });
+        assert_eq!(first_settings(Some(&last), Some(5)), last.settings, "it can still be stopped");
+        last.cancel();
+        assert_eq!(first_settings(Some(&last), Some(5)).bug, Some(5));
+        assert_eq!(first_settings(Some(&last), None), last.settings);
     }
 
     #[test]

@@ -11,7 +11,7 @@ use super::answers_model::{
     AnswersView, Attempts, LEFT, LinearizedRequest, Pill, Until, Wanted, recent_keys,
 };
 use super::reply_text::{client_name, request_text, result};
-use super::use_verdict;
+use super::{use_verdict, wrong_reply};
 use crate::i18n::{capital, format_ms};
 use crate::model::request_keys::keys_of;
 use crate::session::SessionAction;
@@ -44,7 +44,11 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
         Some(Selection::Request(id)) => Some(id),
         _ => None,
     };
+    // A key that no remembered request touches would leave the drawing empty, so all are shown.
     let key = (*chosen).clone().unwrap_or_else(|| first_key(panel, &verdict.order, &keys));
+    let key = key.filter(|key| {
+        panel.session.read(|now| now.world().requests().rev().any(|it| it.op.touches_key(key)))
+    });
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "not negative")]
     let width = width as u32;
     let view = use_view(|| {
@@ -72,7 +76,7 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
         None => Some(keys.len()),
     };
     let summary = match verdict.order {
-        Linearizability::Holds { .. } if verdict.operations > 0 => {
+        Linearizability::Holds { .. } if verdict.operations > 0 && wrong_reply(panel).is_none() => {
             lang.in_order(verdict.operations as u64, verdict.clients as u64)
         }
         _ => String::new(),
@@ -266,6 +270,14 @@ fn lens(
     }
     let (title, text) = match &verdict.order {
         Linearizability::Violated(why) => return contradiction(panel, why),
+        _ if let Some(violation) = wrong_reply(panel) => {
+            let [before, now] = violation.evidence.each_ref().map(|it| capital(lang.evidence(it)));
+            return html! {
+                <div class="lens broken" role="alert">
+                    <h3>{ lang.answers_disagree() }</h3><p>{ before }</p><p>{ now }</p>
+                </div>
+            };
+        }
         _ if verdict.operations == 0 => (lang.nothing_to_judge(), lang.nothing_to_judge_hint()),
         Linearizability::Holds { .. } => (lang.one_order(), lang.one_order_hint()),
         Linearizability::Undecided => (lang.answers_are_undecided(), lang.order_undecided()),

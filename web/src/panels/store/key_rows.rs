@@ -23,12 +23,10 @@ const VALUE_ROOM: usize = 160;
 const OLD_VALUE_ROOM: usize = 14;
 /// The row of a longer value gives its size.
 const LONG_VALUE_BYTES: usize = 1_024;
-/// In a narrow column, a key keeps this many columns of its start in sight. The remaining room ends
-/// `KEY_DIFFERENCE` bytes after the place where the key differs from its neighbours.
+/// In a narrow column, a key keeps this many columns of its start in sight. The remaining room goes to
+/// parts that end `KEY_DIFFERENCE` bytes after a place where the key differs from others.
 const KEY_START: usize = 12;
 const KEY_DIFFERENCE: usize = 6;
-/// A key that cannot be split there keeps up to this many ASCII characters of its end in sight.
-const KEY_END: usize = 6;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct KeyRowsProps {
@@ -105,7 +103,7 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
                     data-at={line.at.to_string()} tabindex={if line.at == view.tab_stop { "0" } else { "-1" }}
                     aria-expanded={is_open.to_string()} aria-label={name.clone()} title={name.clone()}
                 >
-                    { key_label(&name, line.shared_bytes) }
+                    { key_label(&name, &line.differences) }
                 </button>
             </th>
             <td translate="no">{ value(&line.row, lang) }</td>
@@ -117,26 +115,33 @@ fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
     }
 }
 
-fn key_label(name: &str, shared_bytes: usize) -> Html {
-    let Some([start, middle, end]) = key_parts(name, shared_bytes) else {
-        let kept = name.bytes().rev().take(KEY_END).take_while(u8::is_ascii).count();
-        let (start, end) = name.split_at(name.len() - kept);
-        return html! { <><span>{ start }</span>{ end }</> };
+fn key_label(name: &str, differences: &[usize]) -> Html {
+    let Some([start, early, late, end]) = key_parts(name, differences) else {
+        return html! { <span><bdi>{ name }</bdi></span> };
     };
+    let part = |class: &'static str, text: &str| {
+        html! { if !text.is_empty() { <span {class}><bdi dir="ltr">{ text }</bdi></span> } }
+    };
+    // With two differences to show, a start that all keys share gives way.
+    let is_common = !early.is_empty() && differences.iter().all(|at| *at >= start.len());
     html! {
         <>
-            { start }
-            if !middle.is_empty() { <span class="key-middle"><bdi dir="ltr">{ middle }</bdi></span> }
-            if !end.is_empty() { <span class="key-end"><bdi dir="ltr">{ end }</bdi></span> }
+            if is_common { <span class="key-common">{ start }</span> } else { { start } }
+            { part("key-middle", early) }{ part("key-middle", late) }{ part("key-end", end) }
         </>
     }
 }
 
-fn key_parts(name: &str, shared_bytes: usize) -> Option<[&str; 3]> {
+/// The start of a key, the parts up to its first and its last difference behind that, and the rest.
+fn key_parts<'a>(name: &'a str, differences: &[usize]) -> Option<[&'a str; 4]> {
     let ends = name.char_indices().map(|(at, sign)| at + sign.len_utf8());
-    let first = ends.take_while(|&end| columns_of(&name[..end]) <= KEY_START).last().unwrap_or(0);
-    let second = name.ceil_char_boundary(first.max(shared_bytes + KEY_DIFFERENCE));
-    name.chars().all(stands_alone).then(|| [&name[..first], &name[first..second], &name[second..]])
+    let start = ends.take_while(|&end| columns_of(&name[..end]) <= KEY_START).last().unwrap_or(0);
+    let end_after = |at: usize| name.ceil_char_boundary(start.max(at + KEY_DIFFERENCE));
+    let last = differences.last().copied().unwrap_or(0);
+    let first = differences.iter().find(|at| **at >= start && **at + KEY_DIFFERENCE <= last);
+    let (late, early) = (end_after(last), first.map_or(start, |at| end_after(*at)));
+    let parts = [&name[..start], &name[start..early], &name[early..late], &name[late..]];
+    name.chars().all(stands_alone).then_some(parts)
 }
 
 /// Latin, Greek, Cyrillic and CJK. Other signs may join their neighbours, as in an emoji, or run
@@ -211,7 +216,7 @@ mod tests {
         for words in ["مخزن/القاهرة/رف", "מחסן/חיפה/7/מדף", "गोदाम", "e\u{301}", "👍🏽"]
         {
             for start in ["", "a/", "warehouses/of/the/east/"] {
-                assert_eq!(key_parts(&format!("{start}{words}"), start.len()), None);
+                assert_eq!(key_parts(&format!("{start}{words}"), &[start.len()]), None);
             }
         }
     }
@@ -220,15 +225,24 @@ mod tests {
     fn the_start_of_a_key_is_as_wide_in_every_script() {
         for start in ["stores/paris", "склад/казань", "仓库上海东区"] {
             let name = format!("{start}/shelves/1");
-            assert_eq!(key_parts(&name, name.len() - 1).unwrap()[0], start);
+            assert_eq!(key_parts(&name, &[name.len() - 1]).unwrap()[0], start);
         }
+    }
+
+    #[test]
+    fn a_key_that_differs_in_two_places_keeps_both_in_sight() {
+        let parts = key_parts("/config/production/eu-west-1/database/host", &[19, 38]).unwrap();
+        assert_eq!(parts, ["/config/prod", "uction/eu-wes", "t-1/database/host", ""]);
     }
 
     #[test]
     fn the_parts_make_up_the_key() {
         for name in ["", "a", "склад на востоке", "仓库：东区/第三排"] {
             for shared_bytes in 0..=name.len() {
-                assert_eq!(key_parts(name, shared_bytes).unwrap().concat(), name);
+                assert_eq!(
+                    key_parts(name, &[shared_bytes / 2, shared_bytes]).unwrap().concat(),
+                    name
+                );
             }
         }
     }

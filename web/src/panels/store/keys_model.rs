@@ -10,6 +10,7 @@ use crate::model::fitted_text::columns_of;
 use crate::model::replicas::{Holders, KeyList, KeyRow, Replicas, Versions};
 use crate::model::request_keys::keys_of;
 use crate::model::simulation::Simulation;
+use crate::model::stores::members;
 
 /// A wider key widens the column of keys.
 const SHORT_KEY_COLUMNS: usize = 15;
@@ -19,8 +20,8 @@ pub(super) struct KeyLine {
     /// The position among the filtered keys.
     pub at: usize,
     pub key: Bytes,
-    /// The length of the longest start that another listed key has too.
-    pub shared_bytes: usize,
+    /// The positions at which other listed keys part from this one, in ascending order.
+    pub differences: Vec<usize>,
     pub row: KeyRow,
     /// Empty unless the row is open.
     pub holders: Vec<Holders>,
@@ -77,15 +78,15 @@ impl TableModel {
         let mut shown: Vec<usize> = (start..end).chain(open).chain(cursor).collect();
         sorting::sort(&mut shown);
         shown.dedup();
+        let members = members(simulation.world());
         let line = |at: usize| {
-            let row = replicas.row(&keys[at]);
+            let mut row = replicas.row(&keys[at]);
+            let mut machines = replicas.all.iter();
+            row.holdings.retain(|_| machines.next().is_some_and(|it| members.contains(&it.id)));
             let versions = self.open.as_mut().filter(|_| open == Some(at));
             let pending = row.pending.as_ref().filter(|_| open == Some(at));
-            let shared =
-                |other: &Bytes| other.iter().zip(&keys[at]).take_while(|(a, b)| a == b).count();
-            let neighbours = keys[..at].last().into_iter().chain(keys.get(at + 1));
             KeyLine {
-                shared_bytes: neighbours.map(shared).max().unwrap_or(0),
+                differences: differences(keys, at),
                 at,
                 key: keys[at].clone(),
                 holders: versions.map(|(_, it)| replicas.holders(it)).unwrap_or_default(),
@@ -94,7 +95,12 @@ impl TableModel {
             }
         };
         TableView {
-            peers: replicas.all.iter().map(|it| (it.id, it.is_down())).collect(),
+            peers: replicas
+                .all
+                .iter()
+                .filter(|it| members.contains(&it.id))
+                .map(|it| (it.id, it.is_down()))
+                .collect(),
             lines: shown.into_iter().map(line).collect(),
             rows: keys.len(),
             tab_stop: cursor.or(open).unwrap_or(start),
@@ -102,6 +108,22 @@ impl TableModel {
             has_long_keys: keys.iter().any(|key| is_long(key)),
         }
     }
+}
+
+/// Keys with a common start are neighbours. So this widens the range around `at`, from difference to
+/// difference, and need not visit all keys.
+fn differences(keys: &[Bytes], at: usize) -> Vec<usize> {
+    let key = &keys[at];
+    let shared = |other: &Bytes| other.iter().zip(key).take_while(|(a, b)| a == b).count();
+    let (mut range, mut found) = (at..at + 1, Vec::new());
+    while let Some(length) =
+        keys[..range.start].last().into_iter().chain(keys.get(range.end)).map(shared).max()
+    {
+        found.insert(0, length);
+        range.start = keys[..at].partition_point(|other| shared(other) < length);
+        range.end = at + keys[at..].partition_point(|other| shared(other) >= length);
+    }
+    found
 }
 
 fn is_long(key: &[u8]) -> bool {
@@ -138,4 +160,10 @@ pub(super) fn as_commands(world: &World, filter: &str) -> String {
 fn a_key_is_long_by_its_width_and_not_by_its_bytes() {
     let keys = ["数据库的地址", "настройки/порт", "数据库的主库地址", "settings/printer"];
     assert_eq!(keys.map(|key| is_long(key.as_bytes())), [false, false, true, true]);
+}
+
+#[test]
+fn a_key_differs_from_those_that_are_not_its_neighbours_too() {
+    let keys = ["a/eu/host", "a/eu/port", "a/us/host", "a/us/port", "b"].map(Bytes::from);
+    assert_eq!([0, 3, 4].map(|at| differences(&keys, at)), [vec![0, 2, 5], vec![0, 2, 5], vec![0]]);
 }

@@ -89,26 +89,28 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
     };
     html! {
         <>
-            <div class="console-note">{ (*input.note).clone() }</div>
-            <form class="ask" {onsubmit}>
-                <span aria-hidden="true">{ "›" }</span>
-                <div class="command">
-                    <textarea
-                        ref={input.area.clone()} rows={rows.to_string()} wrap="off" aria-label={lang.command_field()}
-                        onkeydown={input.does(|input, event| input.key(&event))}
-                        oninput={input.does(|input, _| input.changed())}
-                        placeholder={Verb::Put.example()} autocomplete="off" autocapitalize="off"
-                        autocorrect="off" spellcheck="false" enterkeyhint="send"
-                    />
-                    if let Some(missing) = missing.filter(|it| !it.is_empty()) {
-                        <p aria-hidden="true"><span>{ text.trim_end() }{ " " }</span>{ missing }</p>
-                    }
-                </div>
-                <button type="submit" aria-label={lang.send()} aria-keyshortcuts="Enter">
-                    <kbd class="wide-only">{ "↵" }</kbd>
-                    { icon(Icon::Jump) }
-                </button>
-            </form>
+            <div class="console-input">
+                <div class="console-note">{ (*input.note).clone() }</div>
+                <form class="ask" {onsubmit}>
+                    <span aria-hidden="true">{ "›" }</span>
+                    <div class="command">
+                        <textarea
+                            ref={input.area.clone()} rows={rows.to_string()} wrap="off" aria-label={lang.command_field()}
+                            onkeydown={input.does(|input, event| input.key(&event))}
+                            oninput={input.does(|input, _| input.changed())}
+                            placeholder={Verb::Put.example()} autocomplete="off" autocapitalize="off"
+                            autocorrect="off" spellcheck="false" enterkeyhint="send"
+                        />
+                        if let Some(missing) = missing.filter(|it| !it.is_empty()) {
+                            <p aria-hidden="true"><span>{ text.trim_end() }{ " " }</span>{ missing }</p>
+                        }
+                    </div>
+                    <button type="submit" aria-label={lang.send()} aria-keyshortcuts="Enter">
+                        <kbd class="wide-only">{ "↵" }</kbd>
+                        { icon(Icon::Jump) }
+                    </button>
+                </form>
+            </div>
             <div class="console-foot">
                 if let Some((verb, _)) = begun {
                     <p>{ verb.name() }{ " " }{ lang.verb_effect(verb) }</p>

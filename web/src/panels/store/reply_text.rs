@@ -5,6 +5,7 @@ use raft_sim::{Op, Outcome, Reply, Request};
 use crate::i18n::Lang;
 use crate::model::console::line_of;
 use crate::model::entry_text::shortened;
+use crate::model::narration::SECOND_CLIENT;
 use crate::model::simulation::Simulation;
 
 /// A line shows this many characters of a value or a reply, unless it is selected.
@@ -85,6 +86,8 @@ pub(super) fn whole_reply(reply: &Reply, lang: Lang) -> String {
 pub(super) fn client_name(request: &Request, lang: Lang) -> String {
     if request.is_regular() {
         lang.regular_client().into()
+    } else if request.client == SECOND_CLIENT {
+        lang.second_client().into()
     } else {
         lang.client_number(request.client)
     }

@@ -14,7 +14,8 @@ use crate::model::entry_text::shortened;
 use crate::model::ptr_eq::PtrEq;
 use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
-use crate::ui::{PanelProps, Selection, UiAction};
+use crate::ui::{DrawerState, PanelProps, Selection, UiAction};
+use crate::widgets::deferred::deferred_callback;
 use crate::widgets::rows::{move_along, reached};
 
 #[hook]
@@ -75,11 +76,17 @@ pub(super) fn Requests(props: &RequestsProps) -> Html {
     }
 }
 
-fn toggles(id: u64, is_open: bool, panel: &PanelProps) -> Callback<MouseEvent> {
-    panel.does(if is_open {
-        UiAction::DeselectInTool
-    } else {
-        UiAction::SelectInTool(Selection::Request(id))
+/// A long reply needs the whole of a phone's sheet.
+fn toggles(id: u64, is_open: bool, is_long: bool, panel: &PanelProps) -> Callback<MouseEvent> {
+    let on = panel.on.clone();
+    deferred_callback(move |_| {
+        if is_open {
+            return on.emit(UiAction::DeselectInTool);
+        }
+        if is_long {
+            on.emit(UiAction::SetDrawer(DrawerState::Full));
+        }
+        on.emit(UiAction::SelectInTool(Selection::Request(id)));
     })
 }
 
@@ -99,7 +106,7 @@ fn request_row(line: &RequestLine, tabindex: &'static str, panel: &PanelProps) -
     });
     html! {
         <li key={line.id} class={classes!(line.state.class(), line.is_marked.then_some("marked"))}>
-            <button class="request" data-row="" onclick={toggles(line.id, is_open, panel)} aria-pressed={is_open.to_string()} {tabindex}>
+            <button class="request" data-row="" onclick={toggles(line.id, is_open, line.has_more, panel)} aria-pressed={is_open.to_string()} {tabindex}>
                 <code title={line.text.clone()}>{ &line.text }</code>
                 <span class="answer">
                     <span translate={line.has_data.then_some("no")}>{ &line.result }</span>
@@ -119,8 +126,8 @@ fn paste_row(paste: &PasteLine, panel: &PanelProps) -> Html {
     let name = lang.pasted_commands(paste.total);
     let (label, onclick) = match (paste.is_running, paste.is_open) {
         (true, _) => (lang.stop(), panel.does(UiAction::Act(SessionAction::StopPaste))),
-        (_, true) => (lang.hide_reply(), toggles(paste.last, true, panel)),
-        (_, false) => (lang.show_reply(), toggles(paste.last, false, panel)),
+        (_, true) => (lang.hide_reply(), toggles(paste.last, true, true, panel)),
+        (_, false) => (lang.show_reply(), toggles(paste.last, false, true, panel)),
     };
     html! {
         <li key={format!("paste {}", paste.first)} class="paste">

@@ -7,6 +7,7 @@ use raft_sim::{Command, Op, Outcome, Reads, Refusal, Reply, Request, World};
 use super::paste_model::{PasteLine, paste_of};
 use super::reply_text::{RequestState, client_name, has_data, has_more, request_text, result};
 use crate::i18n::Lang;
+use crate::model::narration;
 use crate::model::peer_log::{marks, term_at};
 use crate::model::request_keys::{keys_of, proposals_of};
 use crate::model::simulation::Simulation;
@@ -117,7 +118,7 @@ impl ConsoleView {
 pub(super) fn last_of_user(simulation: &Simulation) -> Option<&Request> {
     let has_workload = simulation.workloads().next_us().is_some();
     let is_own = |it: &&Request| {
-        !it.is_regular() && it.op != Op::OpenSession && (it.client == 0 || !has_workload)
+        !it.is_regular() && it.op != Op::OpenSession && (narration::is_own(it) || !has_workload)
     };
     simulation.world().requests().rfind(is_own)
 }

@@ -1,9 +1,11 @@
 //! Checks periodically during the run that the answers so far are linearizable.
 
 use raft_sim::judge::{Linearizability, RecentHistory};
+use raft_sim::{Invariant, Violation};
 use yew::prelude::*;
 
 use crate::model::ptr_eq::PtrEq;
+use crate::model::violations::in_stores;
 use crate::platform::animation_frame::now_ms;
 use crate::ui::PanelProps;
 
@@ -27,9 +29,29 @@ struct Checked {
 }
 
 /// Returns the linearizability verdict for the recent requests. The check is repeated when a
-/// request starts or ends. A violation is not checked again, because later answers cannot undo it.
+/// request starts or ends. A contradiction becomes part of the verdict that all views read.
 #[hook]
 pub(super) fn use_verdict(props: &PanelProps) -> PtrEq<RecentHistory> {
+    let (verdict, session) = (use_last_check(props), props.session.clone());
+    use_effect_with(verdict.clone(), move |verdict| {
+        if let Linearizability::Violated(why) = &verdict.order {
+            session.report_contradiction(why);
+        }
+    });
+    verdict
+}
+
+/// A reply that another check has found wrong. The recent history alone may not show that.
+pub(super) fn wrong_reply(panel: &PanelProps) -> Option<Violation> {
+    panel.session.read_checks(|checks| {
+        let violation = checks.violation_of(Invariant::Linearizability)?;
+        Some(in_stores(violation, checks.simulation().world()))
+    })
+}
+
+/// A violation is not checked again, because later answers cannot undo it.
+#[hook]
+fn use_last_check(props: &PanelProps) -> PtrEq<RecentHistory> {
     let last = use_mut_ref(|| None::<(Checked, PtrEq<RecentHistory>)>);
     let mut last = last.borrow_mut();
     props.session.read(|simulation| {

@@ -7,17 +7,16 @@ pub(crate) use crate::widgets::popup_menu::entry as menu_entry;
 
 use std::rc::Rc;
 
-use raft_sim::internal::raftstore_findings;
-use raft_sim::internal::verdict::{Failure, Verdict};
-use raft_sim::{Settings, Violation};
+use raft_sim::Settings;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
 use self::menu::Menu;
+use crate::i18n::capital;
 use crate::model::entry_text::shortened;
-use crate::model::simulation::Simulation;
-use crate::model::violations::has_lost_data;
+use crate::model::stores::members;
+use crate::model::violations::{ChecksView, Status};
 use crate::platform::theme::Theme;
 use crate::platform::url;
 use crate::ui::{Dialog, PanelProps, ShownMessages, Tool, UiAction, ViewSettings, use_view};
@@ -38,18 +37,12 @@ pub(crate) struct ToolbarProps {
 
 /// The toolbar's data about the run.
 #[derive(Clone, Debug, PartialEq)]
-struct ToolbarView {
+pub(crate) struct ToolbarView {
     saved: bool,
-    /// The number of broken invariants. For a recording, this counts over the whole recording. For
-    /// a simulated run, it is 0 or 1.
-    broken: usize,
-    /// True if a command wiped, rolled back or damaged a disk, or made it lie about syncs. The
-    /// badge then no longer claims that all invariants hold.
-    lost_data: bool,
-    /// The verdict on a recording.
-    verdict: Option<Verdict>,
+    pub(crate) status: Status,
+    pub(crate) bug: Option<u32>,
     seed: u64,
-    peers: usize,
+    pub(crate) peers: usize,
     /// The usual delay of a message.
     latency_us: u64,
     /// True if the network loses messages and its latency varies by more than a factor of ten.
@@ -60,21 +53,16 @@ struct ToolbarView {
 }
 
 impl ToolbarView {
-    fn of(simulation: &Simulation) -> Self {
+    pub(crate) fn of(checks: &ChecksView<'_>) -> Self {
+        let simulation = checks.simulation();
         let (world, playback) = (simulation.world(), simulation.playback());
         let Settings { latency, loss_permille, .. } = world.scenario().settings;
         Self {
             saved: simulation.is_saved(),
-            broken: match world.recording() {
-                Some(recording) => {
-                    count_invariants(recording.violations()) + raftstore_findings(recording).len()
-                }
-                None => world.violations().len().min(1),
-            },
-            lost_data: has_lost_data(simulation.timeline()),
-            verdict: simulation.verdict_on_recording(),
+            status: checks.status(),
+            bug: checks.bug(),
             seed: world.scenario().seed,
-            peers: world.nodes().count(),
+            peers: members(world).len(),
             latency_us: u64::midpoint(latency.min_us, latency.max_us),
             unreliable: loss_permille > 0 && latency.max_us / 10 > latency.min_us,
             speed: (!playback.is_slow_motion()).then(|| playback.speed()),
@@ -82,19 +70,11 @@ impl ToolbarView {
     }
 }
 
-/// Counts the distinct invariants in `violations`. Several violations may break the same invariant.
-fn count_invariants(violations: &[Violation]) -> usize {
-    let is_first = |&at: &usize| {
-        violations[..at].iter().all(|earlier| earlier.invariant != violations[at].invariant)
-    };
-    (0..violations.len()).filter(is_first).count()
-}
-
 #[component]
 pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     let panel = &props.panel;
     let lang = panel.lang;
-    let view = use_view(|| panel.session.read(ToolbarView::of));
+    let view = use_view(|| panel.session.read_checks(ToolbarView::of));
     let embedded = panel.session.is_embedded();
     let shows_recording = panel.session.shows_recording();
     let in_puzzle = panel.session.puzzle().is_some();
@@ -120,7 +100,8 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
                 }
             }
             <span class="grow" />
-            { invariants_badge(&view, panel) }
+            { view.bug.map(|bug| injected_bug(bug, panel)) }
+            { invariants_badge(view.status, panel) }
             if embedded {
                 { whole_page(panel) }
             } else {
@@ -157,14 +138,9 @@ pub(crate) struct CodeEditorToolbarProps {
 pub(crate) fn CodeEditorToolbar(props: &CodeEditorToolbarProps) -> Html {
     let (panel, lang) = (&props.panel, props.panel.lang);
     let is_live = panel.session.is_live();
-    let mut view = panel.session.read(ToolbarView::of);
-    if is_live {
-        // The recording reaches into the future.
-        (view.broken, view.verdict) =
-            (panel.session.read(|now| now.world().findings().len()), None);
-    }
+    let status = panel.session.read_checks(|checks| checks.status());
     // A check that breaks no rule may still not pass, so only the editor says that all is well.
-    let has_badge = is_live || view.verdict == Some(Verdict::Fail(Failure::Violation));
+    let has_badge = is_live || matches!(status, Status::Violated { .. });
     let help = panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Help)));
     html! {
         <header class="toolbar">
@@ -177,7 +153,7 @@ pub(crate) fn CodeEditorToolbar(props: &CodeEditorToolbarProps) -> Html {
                 { icon(Icon::Close) }
             </button>
             <span class="grow" />
-            if has_badge { { invariants_badge(&view, panel) } } else { { rules_button(panel) } }
+            if has_badge { { invariants_badge(status, panel) } } else { { rules_button(panel) } }
             <LessonMenu panel={panel.clone()} theme={props.theme}>
                 { menu_entry(Icon::Help, lang.help(), help, Html::default()) }
             </LessonMenu>
@@ -236,48 +212,63 @@ fn run(view: &ToolbarView, panel: &PanelProps) -> Html {
     }
 }
 
-fn invariants_badge(view: &ToolbarView, panel: &PanelProps) -> Html {
-    let lang = panel.lang;
-    let instead_of_rules = match view.verdict {
-        Some(Verdict::Fail(Failure::Stall)) => Some((Icon::Clock, lang.stalled_badge())),
-        Some(Verdict::Fail(Failure::Other)) => Some((Icon::Alert, lang.test_failed_badge())),
-        Some(Verdict::Inconclusive(_)) => Some((Icon::Help, lang.no_verdict())),
-        Some(Verdict::Fail(Failure::Violation) | Verdict::Pass(_)) | None => None,
+/// Names the bug that the run has on purpose, and leads to its description.
+fn injected_bug(bug: u32, panel: &PanelProps) -> Html {
+    let (lang, what) = (panel.lang, panel.lang.bug(bug).unwrap_or_default());
+    let title = lang.running_bug(what);
+    let name = html! { <><b>{ capital(lang.bug_number(bug)) }</b><span>{ what }</span></> };
+    if panel.session.is_embedded() {
+        return html! { <span class="bug-badge" {title}>{ name }</span> };
+    }
+    let onclick = panel.does::<MouseEvent>(UiAction::Show(Tool::Bugs));
+    html! { <button class="bug-badge" {title} {onclick}>{ name }</button> }
+}
+
+fn invariants_badge(status: Status, panel: &PanelProps) -> Html {
+    let (lang, is_recorded) = (panel.lang, panel.session.shows_recording());
+    let (look, sign, text): (_, _, String) = match status {
+        Status::Holds if is_recorded => ("", Icon::Check, lang.no_rule_broken().into()),
+        Status::Holds => ("", Icon::Check, lang.all_rules_hold().into()),
+        Status::LostData => ("unsure", Icon::Disk, lang.disk_lost_data().into()),
+        Status::Violated { count, ahead } => (
+            if ahead < count { "broken" } else { "ahead" },
+            Icon::Alert,
+            lang.violations(count, ahead),
+        ),
+        Status::FailsAtTheEnd => ("broken", Icon::Alert, lang.fails_at_the_end().into()),
+        Status::OtherRunViolated => ("ahead", Icon::Alert, lang.other_run_violated().into()),
+        Status::Stalled => ("stalled", Icon::Clock, lang.stalled_badge().into()),
+        Status::TestFailed => ("stalled", Icon::Alert, lang.test_failed_badge().into()),
+        Status::Outdated => ("stalled", Icon::Help, lang.patterns_changed().into()),
+        Status::Inconclusive => ("stalled", Icon::Help, lang.no_verdict().into()),
     };
-    if let Some((sign, text)) = instead_of_rules {
+    let class = classes!("rules-badge", look);
+    if look == "stalled" {
+        // The context panel explains these verdicts.
         let onclick = panel.on.reform(|_: MouseEvent| UiAction::LeaveTools);
         return html! {
             <>
-                <button class="rules-badge stalled" {onclick}>{ icon(sign) }{ text }</button>
+                <button {class} {onclick}>{ icon(sign) }{ text }</button>
                 if !panel.session.is_embedded() { { rules_button(panel) } }
             </>
         };
     }
-    let (sound, sound_hint) = match panel.session.shows_recording() {
-        true => (lang.no_rule_broken(), lang.no_rule_broken_hint()),
-        false => (lang.all_rules_hold(), lang.rules_hold_hint()),
-    };
-    let broken = match view.broken {
-        0 => None,
-        1 => Some(lang.one_rule_broken().into()),
-        count => Some(lang.rules_broken(count)),
-    };
-    let (class, status) = if let Some(count) = broken.clone() {
-        let status = html! { <strong role="alert">{ count }</strong> };
-        ("rules-badge broken", html! { <>{ icon(Icon::Alert) }{ status }</> })
-    } else if view.lost_data {
-        ("rules-badge unsure", html! { <>{ icon(Icon::Disk) }{ lang.disk_lost_data() }</> })
-    } else {
-        ("rules-badge", html! { <>{ icon(Icon::Check) }{ sound }</> })
+    // The text of an alert is not part of the button's accessible name.
+    let label = (look == "broken").then(|| text.clone());
+    let content = html! {
+        <>{ icon(sign) }if label.is_some() { <strong role="alert">{ text }</strong> } else { { text } }</>
     };
     if panel.session.is_embedded() {
         // An embedded page has no Rules tool to open, so the badge is not a button.
-        return html! { <span {class}>{ status }</span> };
+        return html! { <span {class}>{ content }</span> };
     }
     let show = panel.does::<MouseEvent>(UiAction::Show(Tool::Rules));
-    let hint = if view.lost_data { lang.disk_lost() } else { sound_hint };
-    // Set `aria-label`, because the text of an alert is not part of the button's accessible name.
-    html! { <button {class} onclick={show} title={hint} aria-label={broken}>{ status }</button> }
+    let hint = match status {
+        Status::LostData => lang.disk_lost(),
+        _ if is_recorded => lang.no_rule_broken_hint(),
+        _ => lang.rules_hold_hint(),
+    };
+    html! { <button {class} onclick={show} title={hint} aria-label={label}>{ content }</button> }
 }
 
 /// Opens the rules where no badge does.

@@ -3,11 +3,13 @@
 use raft_sim::World;
 use raft_sim::internal::what_if::{Action, ENTRIES_MAX};
 
+use crate::model::stores::voting_members;
 use crate::panels::logs::{LogRow, LogView};
 
 pub(crate) fn take_cluster(world: &World) -> Action {
     let mut view = LogView::of(world, None, ENTRIES_MAX as u64);
-    view.lanes.retain(|lane| lane.peer <= world.scenario().peers);
+    let voters = voting_members(world);
+    view.lanes.retain(|lane| voters.contains(&lane.peer));
     let first = view.lanes.iter().map(|lane| lane.marks.truncated + 1).fold(view.first, u64::max);
     let term =
         |lane: &LogRow, index| Some(lane.cells.iter().flatten().find(|it| it.index == index)?.term);

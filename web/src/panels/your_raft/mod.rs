@@ -15,6 +15,7 @@ mod steps;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use crate::i18n::Lang;
 use crate::platform::{files, site};
 use crate::session::RecordingAction;
 use crate::ui::{PanelProps, Tool, UiAction};
@@ -119,8 +120,8 @@ fn link(class: &'static str, label: &'static str, href: String) -> Html {
 }
 
 /// A link to a page of the manual.
-fn manual_link(class: &'static str, label: &'static str, page: &str) -> Html {
-    link(class, label, site::manual(page))
+fn manual_link(class: &'static str, label: &'static str, page: &str, lang: Lang) -> Html {
+    link(class, label, site::manual(page, lang.into()))
 }
 
 /// Renders a paragraph in which `{parts in braces}` are shown as code. Use it only for the page's

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::internal::{draft_pattern, without_colours};
+use raft_sim::internal::{draft_pattern, with_mark_in, without_colours};
 use raft_sim::log_import::{LineMeaning, Patterns};
 use yew::prelude::*;
 
@@ -102,7 +102,7 @@ impl YourRaftContext<'_> {
     pub(super) fn patterns(&self, preview: &mut Preview) -> (Html, Html) {
         let (lang, session) = (self.panel.lang, &self.panel.session);
         let log = session.plain_log();
-        let patterns = log.patterns.unwrap_or_default();
+        let patterns = with_mark_in(&log.patterns.unwrap_or_default(), lang.into());
         preview.update(session, &patterns, lang, self.choices.hides_understood);
         let has_log = !log.files.is_empty();
         let (pasted, typed) = self.inputs(has_log);
@@ -135,7 +135,7 @@ impl YourRaftContext<'_> {
                     if has_log && !log.is_proposal {
                         { button("soft", lang.propose_patterns(), propose) }
                     }
-                    { manual_link("link", lang.read_manual(), "other-rafts.md#plain-logs") }
+                    { manual_link("link", lang.read_manual(), "other-rafts.md#plain-logs", lang) }
                 </div>
                 if let Some((name, _)) = log.files.first() { { self.lines(name, preview) } }
             </div>

@@ -67,7 +67,7 @@ impl YourRaftContext<'_> {
                     if kept > 0 { { door(Tool::Recordings, &lang.kept_recordings(kept)) } }
                     { door(Tool::TestOutput, lang.tool_test_output()) }
                     { door(Tool::Patterns, lang.tool_patterns()) }
-                    { manual_link("link", lang.read_manual(), "your-raft.md") }
+                    { manual_link("link", lang.read_manual(), "your-raft.md", lang) }
                 </div>
             </>
         }
@@ -78,7 +78,8 @@ impl YourRaftContext<'_> {
         let mut get = if site::is_served_by_program() {
             vec![paragraph(lang.has_program())]
         } else {
-            let source = manual_link("soft", lang.how_to_install(), "your-raft.md#1-get-raft-sim");
+            let source =
+                manual_link("soft", lang.how_to_install(), lang.page_on_installing(), lang);
             vec![paragraph(lang.get_program()), source]
         };
         get.push(self.other_way(lang.use_one_file()));
@@ -112,7 +113,7 @@ impl YourRaftContext<'_> {
         let lang = self.panel.lang;
         let get = vec![
             paragraph(lang.other_recorders()),
-            manual_link("soft", lang.see_how(), "other-rafts.md"),
+            manual_link("soft", lang.see_how(), "other-rafts.md", lang),
         ];
         let run = vec![paragraph(lang.other_files())];
         [step(lang.step_add_recorder(), get), step(lang.step_run(), run)]

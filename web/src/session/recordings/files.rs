@@ -11,7 +11,7 @@ use raft_sim::{Moment, SharedRun};
 use web_sys::{Blob, File};
 
 use super::notice::{RecordingNotice, Refusal};
-use super::plain_log::PlainLog;
+use super::plain_log::{PlainLog, PlayedLog};
 use super::{EXAMPLE, Session};
 use crate::platform::files::{self, ReadError};
 use crate::platform::wait;
@@ -48,11 +48,11 @@ impl Session {
         self.open_texts(texts).await;
     }
 
-    pub(super) async fn open_pasted(&self, text: String) {
+    pub(super) async fn open_pasted(self: &Rc<Self>, text: String) {
         self.open_texts(vec![(PASTED.into(), text)]).await;
     }
 
-    async fn open_texts(&self, texts: Vec<TextFile>) {
+    async fn open_texts(self: &Rc<Self>, texts: Vec<TextFile>) {
         let (mut recordings, mut logs) = (Vec::new(), Vec::new());
         for (name, text) in texts {
             if log_import::is_recording(&text) {
@@ -69,22 +69,29 @@ impl Session {
             }
         }
         if !logs.is_empty() {
-            if self.set_logs(logs) {
-                self.open_log().await;
-            }
+            self.set_logs(logs);
+            self.open_log().await;
             self.show_tool("patterns");
         }
         self.add_recordings(runs_in(&borrowed(&recordings))).await;
     }
 
-    pub(super) async fn open_log(&self) {
+    /// Plays the plain log. If it gives no run, the recording before it is closed all the same,
+    /// because its verdict would pass for that of this log.
+    pub(super) async fn open_log(self: &Rc<Self>) {
         let PlainLog { files, patterns, .. } = self.plain_log();
-        let patterns = Patterns::read(&patterns.unwrap_or_default());
-        self.add_recordings(translate_logs(&patterns, &borrowed(&files))).await;
+        let text = patterns.unwrap_or_default();
+        let runs = translate_logs(&Patterns::read(&text), &borrowed(&files));
+        let ids = runs.iter().map(|run| StoredRecording::id_of(&run.text)).collect();
+        self.recordings.log.borrow_mut().played = Some(Rc::new(PlayedLog { patterns: text, ids }));
+        if !self.add_recordings(runs).await && self.shown_recording().is_some() {
+            self.return_to_previous_run();
+        }
     }
 
-    /// Stores all recordings. Shows the first failed recording, or else the first recording.
-    async fn add_recordings(&self, runs: Vec<Run>) {
+    /// Stores all recordings. Shows the first failed recording, or else the first recording. Returns
+    /// false if there is none.
+    async fn add_recordings(&self, runs: Vec<Run>) -> bool {
         let (added_ms, are_several) = (unix_time_ms(), runs.len() > 1);
         let mut first: Option<(StoredRecording, Recording)> = None;
         for Run { files, text } in runs {
@@ -99,12 +106,12 @@ impl Session {
                 Err(why) => self.tell(RecordingNotice::Refused(name, why)),
             }
         }
-        if let Some((stored, recording)) = first {
-            if are_several {
-                self.show_tool("recordings");
-            }
-            self.show_recording(stored, recording, None);
+        let Some((stored, recording)) = first else { return false };
+        if are_several {
+            self.show_tool("recordings");
         }
+        self.show_recording(stored, recording, None);
+        true
     }
 
     pub(super) async fn open_recording(&self, id: &str, moment: Option<Moment>) {

@@ -24,6 +24,14 @@ pub(crate) struct PlainLog {
     pub(crate) patterns: Option<String>,
     /// True while the patterns are a proposal that the user has not changed.
     pub(crate) is_proposal: bool,
+    pub(super) played: Option<Rc<PlayedLog>>,
+}
+
+/// The patterns with which the logs were last played, and the ids of the recordings that they gave.
+#[derive(Debug)]
+pub(super) struct PlayedLog {
+    pub(super) patterns: String,
+    pub(super) ids: Vec<String>,
 }
 
 pub(super) struct PatternStorage(RefCell<KeptWork>);
@@ -41,6 +49,15 @@ impl Session {
             log.patterns = self.saved_patterns();
         }
         log.clone()
+    }
+
+    /// Returns true if the shown recording was read from the plain log with other patterns than the
+    /// present ones.
+    pub(crate) fn are_patterns_newer(&self) -> bool {
+        let (log, shown) = (self.recordings.log.borrow(), self.recordings.shown.borrow());
+        log.played.as_ref().zip(shown.as_ref()).is_some_and(|(played, shown)| {
+            played.ids.contains(&shown.id) && log.patterns.as_ref() != Some(&played.patterns)
+        })
     }
 
     /// Returns true if the browser has refused to keep the user's patterns.
@@ -91,8 +108,8 @@ impl Session {
         self.set_patterns(with_comments(text, &self.own_patterns()));
     }
 
-    /// Takes new logs. Returns true if the user has no patterns for them, and some were proposed.
-    pub(super) fn set_logs(&self, files: Vec<TextFile>) -> bool {
+    /// Takes new logs, and proposes patterns if the user has none for them.
+    pub(super) fn set_logs(&self, files: Vec<TextFile>) {
         let own = self.own_patterns();
         let patterns = Patterns::read(&own);
         let mut lines = files.iter().flat_map(|(_, text)| text.lines()).take(LINES_TRIED);
@@ -100,18 +117,20 @@ impl Session {
             LineMeaning::Events(events) => events != "case",
             _ => false,
         });
-        let log = PlainLog { files: files.into(), patterns: Some(own), is_proposal: false };
+        let log = PlainLog { files: files.into(), patterns: Some(own), ..PlainLog::default() };
         self.recordings.log.replace(log);
-        !fit && self.propose_patterns()
+        if !fit {
+            self.propose_patterns();
+        }
     }
 
     /// Guesses patterns for the logs, and returns true if there are any. They are saved only when
     /// the user changes them.
     pub(super) fn propose_patterns(&self) -> bool {
-        let PlainLog { files, .. } = self.plain_log();
+        let PlainLog { files, played, .. } = self.plain_log();
         let Some(proposal) = propose_patterns(&borrowed(&files)) else { return false };
         let patterns = Some(with_comments(proposal, &self.own_patterns()));
-        self.recordings.log.replace(PlainLog { files, patterns, is_proposal: true });
+        self.recordings.log.replace(PlainLog { files, patterns, is_proposal: true, played });
         true
     }
 

@@ -11,6 +11,7 @@ use crate::i18n::{InWords, Lang};
 use crate::lessons::Lesson;
 use crate::model::connectivity::{Connectivity, cut_off};
 use crate::model::simulation::Simulation;
+use crate::model::stores::members;
 use crate::session::{Session, SessionAction};
 use crate::ui::{Dialog, Selection, Tool, UiAction};
 
@@ -128,7 +129,7 @@ fn to_cluster(
         ShortcutAction::Align => all(shifted_timers(world, |_, _| 1)),
         ShortcutAction::Spread => {
             // Spread the timers evenly over the longest remaining time.
-            let peers = u32::try_from(world.scenario().peers.max(1)).unwrap_or(1);
+            let peers = u32::try_from(members(world).len().max(1)).unwrap_or(1);
             all(shifted_timers(world, |position, most| most * (position + 1) / peers))
         }
         _ => None,

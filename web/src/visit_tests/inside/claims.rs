@@ -56,7 +56,8 @@ pub(super) fn false_part(view: &InsideView, world: &World) -> Option<&'static st
     let unsent = if ready.is_pending(Phase::Answer) { ready.replies.len() } else { 0 };
     let held = node.work().map(|work| &work.messages);
     let summary = |it| MessageSummary::of(it, it.to_peer.unwrap().store_id);
-    let is_own = |reply: &Reply| world.request(reply.request).is_some_and(|it| it.client == 0);
+    let is_own =
+        |reply: &Reply| world.request(reply.request).is_some_and(crate::model::narration::is_own);
     let checks = [
         ("memory", view.memory.as_ref().is_none_or(|memory| is_drawn(&memory.cells, in_memory))),
         ("raftdb", !has_honest_disk(node) || is_drawn(&view.disk.cells, on_disk)),

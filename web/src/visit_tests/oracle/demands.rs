@@ -34,7 +34,7 @@ impl Oracle {
             return demands;
         }
         demands.extend(self.now.keys().filter_map(|peer| self.demand_of_role(*peer, told)));
-        let is_watched = |id| self.world.request(id).is_some_and(|it| (it.client == 0 || it.is_regular()) && it.op != raft_sim::Op::OpenSession);
+        let is_watched = |id| self.world.request(id).is_some_and(|it| (super::is_user(it.client) || it.is_regular()) && it.op != raft_sim::Op::OpenSession);
         demands.extend(self.happenings.iter().filter_map(|happening| match *happening {
             HappeningKind::Unanswered { request, .. } if is_watched(request) => Some(("a retry", tells!(told, Claim::Client(Client::Retries { .. }), Claim::Client(Client::NoReply { .. })))),
             HappeningKind::Ended { request, .. } if is_watched(request) => Some(("the end of a request", tells!(told, Claim::Client(_)))),
@@ -61,7 +61,7 @@ impl Oracle {
         if self.now.iter().any(|(peer, now)| now.leads() && !self.before[peer].leads()) {
             demands.push(("a new leader is the headline", is_new));
         }
-        let own = self.world.requests().rfind(|it| it.client == 0 && it.op != raft_sim::Op::OpenSession);
+        let own = self.world.requests().rfind(|it| super::is_user(it.client) && it.op != raft_sim::Op::OpenSession);
         let Some(open) = own.filter(|it| it.outcome.is_none()) else { return demands };
         let is_of_others = match &caption.what {
             Claim::Client(_) | Claim::Log(Log::Safe { .. } | Log::Commits { .. } | Log::Waits { .. } | Log::Drops { .. }) => !caption.what.is_about(open),

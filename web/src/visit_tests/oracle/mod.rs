@@ -8,6 +8,7 @@ mod demands;
 mod diagram;
 mod events;
 mod outcomes;
+mod panels;
 mod past;
 mod present;
 
@@ -17,10 +18,14 @@ use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::RaftLocalState;
 use raft_core::{Ballot, EntryId, Event, StateRole, Storage};
 use raft_kv::{PeerStorage, StoreRules, key_layout};
+use raft_sim::internal::compare_answers_if_buggy;
 use raft_sim::{EventKind, HappeningKind, MessageInFlight, Scenario, World};
 
+pub(super) use self::panels::Panels;
 use crate::model::entry_text::written_pair;
-use crate::model::narration::{Caption, Claim, Log, NamedEntry, Narration, Outcome, Scope};
+use crate::model::narration::{
+    Caption, Claim, Log, NamedEntry, Narration, Outcome, SECOND_CLIENT, Scope,
+};
 use crate::model::way::Way;
 
 #[derive(Clone, Debug, Default)]
@@ -111,13 +116,19 @@ pub(super) struct Oracle {
 
 impl Oracle {
     /// Plays the scenario, and checks all its lines, the captions that were `shown`, and the `ways`
-    /// of the diagram at the same moments.
-    pub(super) fn of(scenario: &Scenario, shown: &[(u64, Caption)], ways: &[(u64, Way)]) -> Self {
+    /// of the diagram and the `panels` at the same moments.
+    pub(super) fn of(
+        scenario: &Scenario,
+        shown: &[(u64, Caption)],
+        ways: &[(u64, Way)],
+        panels: &[(u64, Panels)],
+    ) -> Self {
         let mut world = World::new(scenario).unwrap();
+        compare_answers_if_buggy(&mut world);
         Narration::start(&mut world);
         let mut oracle = Self::new(world);
         oracle.check_event();
-        oracle.play(shown, ways);
+        oracle.play(shown, ways, panels);
         oracle
     }
 
@@ -146,8 +157,8 @@ impl Oracle {
         }
     }
 
-    fn play(&mut self, shown: &[(u64, Caption)], ways: &[(u64, Way)]) {
-        let mut ways = ways.iter().peekable();
+    fn play(&mut self, shown: &[(u64, Caption)], ways: &[(u64, Way)], panels: &[(u64, Panels)]) {
+        let (mut ways, mut panels) = (ways.iter().peekable(), panels.iter().peekable());
         for (events, caption) in shown {
             while self.world.events_handled() < *events {
                 let happened = self.world.happened();
@@ -166,6 +177,9 @@ impl Oracle {
             self.check_shown(caption);
             while let Some((_, way)) = ways.next_if(|(at, _)| at == events) {
                 self.check_way(way);
+            }
+            while let Some((_, panels)) = panels.next_if(|(at, _)| at == events) {
+                self.check_panels(panels);
             }
         }
     }
@@ -401,6 +415,11 @@ impl Oracle {
         };
         self.happenings.iter().any(hides)
     }
+}
+
+/// The clients behind the user's buttons.
+fn is_user(client: u64) -> bool {
+    matches!(client, 0 | SECOND_CLIENT)
 }
 
 /// Such as `Log::Safe`.

@@ -6,7 +6,7 @@ use raft_sim::{
     Command, EventKind, HappeningKind, LinkFault, Moment, Op, Outcome as End, Reply, Request,
 };
 
-use super::Oracle;
+use super::{Oracle, is_user};
 use crate::i18n::Lang;
 use crate::model::narration::{
     Ask, Claim, Election, Fate, Gesture, Log, Narration, Outcome, Outlook, OwnWrite,
@@ -38,8 +38,14 @@ impl Oracle {
         }
         let stays = |it: &Outcome| matches!(it, Outcome::Write(_)) || is.contains(it);
         self.note("outcomes stay", self.kind == EventKind::Command || was.iter().all(stays), &list);
-        self.note("no outcome is missing", list.rows.len() == 4 || self.lists_all(&is), &list);
-        self.note("the write comes first", self.lists_open_write(is.first()), &list);
+        let writes = requests_of(&is).len();
+        let is_full = list.rows.len() - writes.saturating_sub(1) == 4;
+        if writes > 1 {
+            self.note("several writes", true, &list);
+        }
+        self.note("no outcome is missing", is_full || self.lists_all(&is), &list);
+        self.note("open writes come first", self.lists_open_writes(&is), &list);
+        self.note("a write is followed to its end", self.follows_writes(&was, &is), &list);
         self.note("the gesture", self.is_gesture(list.gesture), &list);
         self.check_refusals();
         self.check_survivors();
@@ -93,7 +99,9 @@ impl Oracle {
     }
 
     fn last_gesture(&self) -> Option<&Command> {
-        self.commands().filter(|it| !matches!(it, Command::Request { client: 1.., .. })).last()
+        self.commands()
+            .filter(|it| !matches!(it, Command::Request { client, .. } if !is_user(*client)))
+            .last()
     }
 
     #[rustfmt::skip]
@@ -154,15 +162,29 @@ impl Oracle {
         })
     }
 
-    fn lists_open_write(&self, first: Option<&Outcome>) -> bool {
+    /// Each open write has a row, the newest first, and above all other rows.
+    fn lists_open_writes(&self, listed: &[Outcome]) -> bool {
         let writes = |it: &&Request| {
-            it.client == 0 && it.op.is_write() && !it.op.is_admin() && it.op != Op::OpenSession
+            is_user(it.client) && it.op.is_write() && !it.op.is_admin() && it.op != Op::OpenSession
         };
-        let last = self.world.requests().rfind(writes);
-        match first {
-            Some(Outcome::Write(write)) => last.is_some_and(|it| it.id == write.ask.request),
-            _ => last.is_none_or(|it| it.outcome.is_some() || self.is_committed(it)),
-        }
+        let ids = requests_of(listed);
+        let mut open = self.world.requests().filter(writes).filter(|it| it.outcome.is_none());
+        open.all(|it| ids.contains(&it.id) || self.is_committed(it))
+            && ids.is_sorted_by(|newer, older| newer > older)
+            && requests_of(&listed[..ids.len()]) == ids
+    }
+
+    /// A row goes only after it has told the end of its write, or when the world forgets that.
+    fn follows_writes(&self, was: &[Outcome], is: &[Outcome]) -> bool {
+        let is_open =
+            |fate| matches!(fate, Fate::Sent | Fate::Waits | Fate::Deleted | Fate::Unknown);
+        let ids = requests_of(is);
+        was.iter().all(|outcome| match outcome {
+            Outcome::Write(OwnWrite { ask, fate, .. }) if is_open(*fate) => {
+                ids.contains(&ask.request) || self.world.request(ask.request).is_none()
+            }
+            _ => true,
+        })
     }
 
     fn is_committed(&self, request: &Request) -> bool {
@@ -236,6 +258,15 @@ impl Oracle {
     pub(super) fn has_ambiguous_entries(&self) -> bool {
         self.ledger.has_lost_data
     }
+}
+
+/// The requests of the listed writes.
+fn requests_of(listed: &[Outcome]) -> Vec<u64> {
+    let request = |outcome: &Outcome| match outcome {
+        Outcome::Write(write) => Some(write.ask.request),
+        _ => None,
+    };
+    listed.iter().filter_map(request).collect()
 }
 
 /// Undoes the merging of peers.

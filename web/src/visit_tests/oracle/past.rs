@@ -244,7 +244,7 @@ impl Oracle {
         let was_commanded = |command: Command| self.commands().any(|it| *it == command);
         match *claim {
             Fault::Begins { peers } => self.now.values().filter(|it| it.role.is_some() && !it.leads()).count() as u64 == peers,
-            Fault::Restored { disks } => world.epoch() > 0 && self.now.len() == disks,
+            Fault::Restored { disks, is_reload } => world.scenario().start.is_some() && !is_reload && self.now.values().filter(|it| it.role.is_some()).count() == disks,
             Fault::RolesAreNotSaved => world.leader().is_none(),
             Fault::Crashed { ref peers, leader } => {
                 let has_led = leader.is_none_or(|it| peers.len() > 1 || self.before[&it].leads());

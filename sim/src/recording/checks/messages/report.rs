@@ -55,7 +55,7 @@ fn finding_of(recording: &Recording, breach: &WrongMessage) -> Option<Finding> {
 }
 
 fn sending(sent: Sent<'_>, sender: EventAtPeer) -> Option<Evidence> {
-    let message = format!("Raft.{}", sent.message.kind.rpc());
+    let message = sent.message.kind.rpc().into();
     Some(Evidence::Sends { peer: sender.peer(), message, term: sent.term()? })
 }
 

@@ -129,7 +129,7 @@ impl Timer {
             let rule = if is_for_vote { TimerNotReset } else { LeaderNotHeard };
             found.add(
                 change,
-                [send, sent.line, reply],
+                [send, sent.line, sent.line],
                 (rule, [0, (now_us - at_us(reply)) / 1_000], None),
             );
         }

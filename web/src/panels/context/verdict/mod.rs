@@ -81,6 +81,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
             <header>
                 <h2>{ lang.no_verdict() }</h2>
                 { for gaps.iter().map(|gap| html! { <p class="hint">{ gap.reason(style) }</p> }) }
+                if gaps.contains(&verdict::Gap::GuessedPatterns) { <p class="hint">{ lang.confirm_patterns() }</p> }
             </header>
         },
         (Pass(_), _) => html! { <header><h2>{ lang.no_judged_rule_broken() }</h2></header> },
