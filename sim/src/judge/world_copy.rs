@@ -8,7 +8,7 @@ use crate::world::World;
 pub(super) struct FailedCheck {
     pub(super) violation: Violation,
     /// For a check on a copy: how many commands the original had, and those of the copy.
-    on_copy: Option<(usize, Vec<TimedCommand>)>,
+    on_copy: Option<Box<(usize, Vec<TimedCommand>)>>,
 }
 
 impl From<Violation> for FailedCheck {
@@ -43,7 +43,7 @@ impl WorldCopy {
     ) -> Result<(), FailedCheck> {
         check(&mut self.world).map_err(|violation| FailedCheck {
             violation,
-            on_copy: Some((self.commands_before, self.world.scenario().commands.clone())),
+            on_copy: Some(Box::new((self.commands_before, self.world.scenario().commands.clone()))),
         })
     }
 }

@@ -11,6 +11,7 @@ texts! {
     candidate { "candidate" "候选者" }
     pre_candidate { "pre-candidate" "预候选者" }
     learner { "learner" "学习者" }
+    joining { "joining" "正在加入" }
     removed { "removed" "已移除" }
     down { "down" "宕机" }
     stopped { "stopped" "已停止" }

@@ -22,7 +22,10 @@ pub(crate) fn peers_of_fact(
     fact: &Evidence,
 ) -> Vec<FactPeer> {
     let mut peers: Vec<FactPeer> = Vec::new();
-    for id in [unnamed_peers(world, violation, fact), fact.mentioned_peers()].concat() {
+    let is_compared_with_leader =
+        matches!(fact, Evidence::IsInOtherTerm { .. } | Evidence::HasOtherLastIndex { .. });
+    let leader = Vec::from_iter(world.leader().filter(|_| is_compared_with_leader));
+    for id in [unnamed_peers(world, violation, fact), fact.mentioned_peers(), leader].concat() {
         let Some(node) = world.node(id).filter(|_| peers.iter().all(|it| it.id != id)) else {
             continue;
         };

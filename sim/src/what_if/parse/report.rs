@@ -127,7 +127,6 @@ impl Problem {
         }
     }
 
-    #[expect(clippy::too_many_lines, reason = "a table")]
     fn text(&self, style: TextStyle) -> String {
         match self {
             Self::NoLogs => say!(

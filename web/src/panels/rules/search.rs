@@ -29,6 +29,7 @@ const GAP: u64 = 13;
 pub(crate) fn Search(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let progress = panel.session.jobs().search();
+    #[expect(clippy::redundant_closure_for_method_calls, reason = "a path fits one lifetime only")]
     let bug = panel.session.read_checks(|checks| checks.bug());
     let settings = use_state_eq(|| first_settings(progress.as_deref(), bug));
     let problem = use_state(|| None::<String>);

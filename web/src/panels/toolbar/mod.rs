@@ -138,6 +138,7 @@ pub(crate) struct CodeEditorToolbarProps {
 pub(crate) fn CodeEditorToolbar(props: &CodeEditorToolbarProps) -> Html {
     let (panel, lang) = (&props.panel, props.panel.lang);
     let is_live = panel.session.is_live();
+    #[expect(clippy::redundant_closure_for_method_calls, reason = "a path fits one lifetime only")]
     let status = panel.session.read_checks(|checks| checks.status());
     // A check that breaks no rule may still not pass, so only the editor says that all is well.
     let has_badge = is_live || matches!(status, Status::Violated { .. });

@@ -129,6 +129,11 @@ fn faults_of(
         ("a tuple", sentence.split(['(', '[']).skip(1).any(is_tuple)),
         ("a named peer is not drawn", named.iter().any(|id| drawn(*id).is_none())),
         ("the subject is not drawn", is_about_culprit && drawn(violation.peer).is_none()),
+        (
+            "the leader is not drawn",
+            sentence.contains("the leader")
+                && fact.peers.iter().all(|it| it.role != Some(StateRole::Leader)),
+        ),
         ("a peer is drawn in another role", !named.iter().all(has_role)),
         (
             "a leader that is denied",

@@ -46,7 +46,9 @@ pub(crate) enum PeerStatus {
 pub(crate) enum Member {
     Voter,
     Learner,
-    /// The peer is not a member yet, or was removed.
+    /// The peer waits for the snapshot that tells it the members.
+    Joining,
+    /// The members that the peer knows do not include it.
     Outsider,
 }
 
@@ -152,6 +154,7 @@ impl PeerView {
             (PeerStatus::Empty, ..) => lang.no_peer(),
             _ if self.recorded.is_some_and(|known| !known.role) => lang.role_unknown(),
             (PeerStatus::Up, true, ..) => lang.paused(),
+            (PeerStatus::Up, _, Member::Joining, _) => lang.joining(),
             (PeerStatus::Up, _, Member::Outsider, StateRole::Follower) => lang.removed(),
             (PeerStatus::Up, _, _, StateRole::Leader) => lang.leader(),
             (PeerStatus::Up, _, _, StateRole::Candidate) => lang.candidate(),
@@ -386,6 +389,8 @@ fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {
         Member::Voter
     } else if members.learners.contains(&raft.id()) || members.learners_next.contains(&raft.id()) {
         Member::Learner
+    } else if members.voters.is_empty() {
+        Member::Joining
     } else {
         Member::Outsider
     };
