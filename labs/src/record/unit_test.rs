@@ -1,7 +1,7 @@
 //! Runs a unit test of TinyKV with a short time limit.
 //!
 //! The recorder makes a test that ticks a lot many times slower. So a recorded run has a limit, too,
-//! but only a run without the recorder can fail by it.
+//! but fails by it only if the recorder cannot be the reason.
 
 use std::path::Path;
 use std::process::Command;
@@ -15,6 +15,8 @@ use crate::error::{Error, Result};
 const TRIES: usize = 50;
 /// The recorder makes no test this many times slower.
 const SLOWDOWN_MAX: u32 = 30;
+/// No load on the machine makes one run this many times slower than the next.
+const QUICK: u32 = 20;
 
 impl Recorder {
     /// Runs a unit test, and records it only if it fails.
@@ -34,7 +36,8 @@ impl Recorder {
         }
         let (timeout, plain_time) = (plain.timeout(), start.elapsed());
         let variable = ("RAFT_SIM_TIMED_OUT", timeout.unwrap_or_default());
-        let recorded_limit = timeout.map_or(limit.max(plain_time * SLOWDOWN_MAX), |_| limit);
+        let recorded_limit =
+            timeout.map_or((plain_time * SLOWDOWN_MAX).clamp(limit, 4 * limit), |_| limit);
         for _ in (0..TRIES).take_while(|_| start.elapsed() < plain_time + limit) {
             let recorded = self.run_limited(test, variable, recorded_limit, interrupted)?;
             if recorded.is_interrupted {
@@ -48,7 +51,7 @@ impl Recorder {
         Ok(plain)
     }
 
-    /// Records a unit test. If that takes too long, [`run_unit_test`](Self::run_unit_test) decides.
+    /// Records a unit test. If that takes too long, further runs tell whether it has looped.
     ///
     /// # Errors
     /// The temporary folder cannot be used.
@@ -58,18 +61,24 @@ impl Recorder {
         limit: Duration,
         interrupted: &AtomicBool,
     ) -> Result<TestRun> {
-        let recorded = self.run_limited(test, ("RAFT_SIM_TIMED_OUT", ""), limit, interrupted)?;
+        let record = || self.run_limited(test, ("RAFT_SIM_TIMED_OUT", ""), limit, interrupted);
+        let recorded = record()?;
         if recorded.timeout().is_none() {
             return Ok(recorded);
         }
-        // A test that is too quick for the recorder to be the reason has looped by chance.
         let start = Instant::now();
-        loop {
+        let plain = loop {
             let run = self.run_unit_test(test, limit, interrupted)?;
-            if run.failure.is_some() || start.elapsed() * SLOWDOWN_MAX > limit {
+            if run.failure.is_some() || run.is_interrupted {
                 return Ok(run);
+            } else if start.elapsed() * SLOWDOWN_MAX > limit {
+                break run;
             }
-        }
+        };
+        // If the recorder is not the reason, the test has looped by chance.
+        let start = Instant::now();
+        let is_quick = record()?.failure.is_none() && start.elapsed() * QUICK < limit;
+        Ok(if is_quick { recorded } else { plain })
     }
 
     fn run_limited(
