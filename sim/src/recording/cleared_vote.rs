@@ -35,10 +35,17 @@ pub fn cleared_vote(recording: &Recording, finding: &Finding) -> Option<ClearedV
     let (number, action) =
         (recording.number_of(first.id), |line: usize| &recording.events[line].action);
     let own = (from..to).filter(|line| action(*line).peer() == Some(number));
-    // A restart or another term loses the vote for another reason.
+    // Another term, or a restart that does not restore the vote, loses it for another reason.
+    let mut has_started = false;
     let mut in_term = own.take_while(|line| match action(*line) {
-        Action::Start { .. } => false,
-        Action::State { state, .. } => state.term.is_none_or(|it| it == *term),
+        Action::Start { .. } => {
+            has_started = true;
+            true
+        }
+        Action::State { state, .. } => {
+            has_started &= !matches!(state.vote, Some(Vote::For(_)));
+            !(has_started && state.vote.is_some()) && state.term.is_none_or(|it| it == *term)
+        }
         _ => true,
     });
     let line = in_term.find(|line| {

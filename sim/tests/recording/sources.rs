@@ -77,5 +77,6 @@ fn a_second_vote_quotes_the_line_that_has_cleared_the_first_unless_a_restart_has
         facts.into_iter().filter_map(|fact| fact.quote).any(|quote| quote.number == 2)
     };
     assert!(is_quoted(""));
+    assert!(is_quoted("1 crash \n 1 start; state term=1 vote=0"));
     assert!(!is_quoted("1 crash \n 1 start; state term=1"));
 }
