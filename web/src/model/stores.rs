@@ -65,10 +65,7 @@ pub fn happening_by_stores(world: &World, what: &HappeningKind) -> HappeningKind
 /// The stores of the voters and learners, in order. A spare machine is no member, and neither is
 /// that of a removed peer. A peer that is down stays one.
 pub fn members(world: &World) -> Vec<u64> {
-    match world.recording() {
-        Some(_) => world.nodes().map(|(id, _)| id).collect(),
-        None => stores_of_members(world, |_| true),
-    }
+    stores_of_members(world, |_| true)
 }
 
 /// The members that are not learners.
@@ -76,8 +73,11 @@ pub fn voting_members(world: &World) -> Vec<u64> {
     stores_of_members(world, |member| member.role() != PeerRole::Learner)
 }
 
-/// Asks the machine that has applied the latest membership change.
+/// Asks the machine that has applied the latest membership change. In a recording, all peers count.
 fn stores_of_members(world: &World, is_wanted: fn(&metapb::Peer) -> bool) -> Vec<u64> {
+    if world.recording().is_some() {
+        return world.nodes().map(|(id, _)| id).collect();
+    }
     let regions = world.nodes().filter_map(|(_, node)| region_of(node));
     // A new peer knows the epoch before its snapshot tells it the members.
     let regions = regions.filter(|region| !region.peers.is_empty());

@@ -83,8 +83,8 @@ impl Suggestion {
     /// Three suggestions that fit the present state of the cluster.
     pub fn of(world: &World) -> [Self; 3] {
         let mut up = members(world);
+        let down = up.iter().copied().find(|id| world.node(*id).is_some_and(|it| !it.is_up()));
         up.retain(|id| world.role(*id).is_some());
-        let down = world.nodes().find(|(_, node)| !node.is_up()).map(|(id, _)| id);
         let leaders = leaders(world);
         if is_cut(world) {
             // The leader with the lower term does not know yet that it was replaced.

@@ -48,7 +48,7 @@ pub(crate) enum InvariantState {
     Broken,
     /// The invariant breaks after the shown moment.
     BreaksLater,
-    /// Only the judge checks this invariant, and it has given no verdict yet.
+    /// There is no verdict yet: only the judge checks this invariant, or the patterns have changed.
     NotJudged,
     /// Raft does not promise the invariant in this run, for example because a disk lost data or the
     /// faults were not healed.
@@ -186,6 +186,7 @@ impl<'a> ChecksView<'a> {
         let state = |invariant: Invariant| {
             let breach = self.breaches.iter().find(|it| it.violation.invariant == invariant);
             match (breach, recording) {
+                _ if self.is_outdated => InvariantState::NotJudged,
                 (Some(it), _) if it.has_happened || it.moment.is_none() => InvariantState::Broken,
                 (Some(_), _) => InvariantState::BreaksLater,
                 (_, Some(recording)) => (recording.missing_for(invariant))

@@ -115,6 +115,9 @@ impl Session {
             checks.is_other_run_broken =
                 compare.as_ref().is_some_and(|other| !other.world().violations().is_empty());
             checks.is_outdated = self.are_patterns_newer();
+            if checks.is_outdated {
+                checks.breaches.clear();
+            }
             read(&checks)
         })
     }

@@ -94,6 +94,8 @@ impl Session {
     /// Shows a run in memory. The shown run waits if it is the user's own, or has unsaved writes.
     pub(super) fn replace_in_memory(&self, next: Simulation) {
         self.close_what_if();
+        // A failing run that is still with the judge must not replace this one.
+        self.jobs.opener.take();
         let parks = self.simulates_own_run() && !self.is_placeholder();
         let has_writes = self.shows_unsaved_writes();
         let (seek_target, comes_from_story) = (self.seek_target.get(), self.comes_from_story());

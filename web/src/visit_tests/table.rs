@@ -12,6 +12,7 @@ use raft_sim::{Command, Node, Op, Scenario, World};
 
 use crate::model::replicas::{Holders, Holding, KeyList, Lag, Replicas, Versions};
 use crate::model::simulation::Simulation;
+use crate::model::stores::members;
 
 const FILTERS: [&str; 2] = ["", "user"];
 
@@ -95,7 +96,9 @@ impl OpenTable {
                 } else {
                     own.map_or(Holding::Missing, |_| Holding::Older)
                 };
-                let group = groups.iter().find(|it| it.peers.contains(id)).unwrap();
+                let group = groups.iter().find(|it| it.peers.contains(id));
+                assert_eq!(group.is_some(), members(world).contains(id), "{place}");
+                let Some(group) = group else { continue };
                 assert_eq!(
                     (holding, group.value.as_ref(), group.lag.is_some()),
                     (expected, own, own != value),

@@ -11,6 +11,7 @@ use crate::scenario::moment::Moment;
 use crate::scenario::{ScenarioError, TimedCommand};
 use crate::timeline::{EventRow, FlightRow, Tape, Timeline};
 use crate::world::World;
+use crate::world::checks::answers::compare_answers_if_buggy;
 use crate::world::events::EventKind;
 
 /// Memory limit for the history of the second run, in bytes.
@@ -79,6 +80,10 @@ impl Comparison {
         // The description of the difference needs the decisions inside the peers.
         world.listen();
         world.observe_like(here.world());
+        // A bug that both runs share may be the secret of a puzzle.
+        if matches!(change, SettingChange::Bug(_)) {
+            compare_answers_if_buggy(&mut world);
+        }
         let other = Timeline::with_budget(world, BUDGET);
         let start = here.start();
         let forgotten = here.tape().first_event() > start.events + 1 || start != other.start();

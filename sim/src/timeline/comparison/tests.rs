@@ -125,3 +125,11 @@ fn every_setting_change_changes_one_setting() {
     }
     assert_eq!(SettingChange::Bug(Some(9)).apply_to(&scenario).bug, Some(9));
 }
+
+#[test]
+fn a_wrong_reply_stops_the_second_run_if_its_bug_is_the_change() {
+    let scenario = crate::bugs::MinimalScenario::of(58).unwrap().scenario();
+    let mut here = Timeline::new(World::new(&Scenario { bug: None, ..scenario }).unwrap());
+    let compare = beside(&mut here, SettingChange::Bug(Some(58)), 2_000_000);
+    assert!(here.world().violation().is_none() && compare.world().violation().is_some());
+}

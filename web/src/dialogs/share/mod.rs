@@ -195,9 +195,9 @@ fn embed(link: &str) -> String {
 }
 
 fn report(session: &Session, shared: &SharedRun) -> String {
-    session.read(|simulation| {
-        let world = simulation.world();
-        export::markdown(shared, world, world.violations().last(), &url::page())
+    session.read_checks(|checks| {
+        let found = checks.breaches.iter().rfind(|it| it.has_happened).map(|it| it.violation);
+        export::markdown(shared, checks.simulation().world(), found, &url::page())
     })
 }
 

@@ -5,6 +5,7 @@ use raft_core::EntryId;
 use raft_sim::sorting;
 
 use super::{Replica, Replicas, Versions, is_same};
+use crate::model::stores::members;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Holders {
@@ -45,7 +46,8 @@ impl Replicas<'_> {
         };
         let (newest, written_by) = (self.newest.get(&versions.key), source_of(&self.newest));
         let mut groups: Vec<Holders> = Vec::new();
-        for replica in &self.all {
+        let members = members(self.world);
+        for replica in self.all.iter().filter(|it| members.contains(&it.id)) {
             let (value, source) = (replica.get(&versions.key), source_of(replica));
             let lag = (!is_same(value, newest)).then(|| self.lag(replica, written_by));
             let fits = |it: &&mut Holders| {

@@ -18,6 +18,7 @@ use self::model::DiagramView;
 use crate::i18n::Lang;
 use crate::model::ptr_eq::PtrEq;
 use crate::model::simulation::Simulation;
+use crate::model::stores::members;
 use crate::model::time_window::TimeWindow;
 use crate::model::way::{Ending, Topic, Way};
 use crate::platform::animation_frame::now_ms;
@@ -95,7 +96,7 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
             </header>
             <div
                 class="diagram-plot" ref={plot} role="img"
-                aria-label={lang.diagram_label(view.arrows.len(), view.lanes.len())}
+                aria-label={lang.diagram_label(view.arrows.len(), panel.session.read(|now| members(now.world()).len()))}
                 onpointerdown={pointer.down} onpointermove={pointer.moved} onpointerup={pointer.up}
                 onwheel={pointer.wheel}
             >

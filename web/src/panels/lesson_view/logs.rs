@@ -218,14 +218,14 @@ fn row(
 fn entry(cell: &Cell, before: Option<&Cell>, lane: &LogRow, props: &LessonLogsProps) -> Html {
     let starts = !cell.committed || before.is_none_or(|before| before.term != cell.term);
     let is_ringed = match (&props.pointed, &props.highlight) {
-        (Some(Thing::Write(text)), _) => **text == *cell.text,
+        (Some(Thing::Write(text)), _) => **text == *cell.widest_text,
         (Some(Thing::NoOp), _) => &*cell.text == NO_OP,
         (Some(Thing::Term(term)), _) => *term == cell.term,
         (None, Some(Highlight::Entry { peer, index })) => {
             (*peer, *index) == (lane.peer, cell.index)
         }
         (None, Some(Highlight::Key { key })) => {
-            cell.text.split_once('=').is_some_and(|(own, _)| own == key)
+            cell.widest_text.split_once('=').is_some_and(|(own, _)| own == key)
         }
         _ => false,
     };

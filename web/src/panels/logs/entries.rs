@@ -130,7 +130,12 @@ impl Entries {
                 let before = column.checked_sub(1).and_then(|at| lane.cells[at].as_ref());
                 let look = cell.as_ref().map(|cell| EntryLook {
                     cell: match is_blank {
-                        true => Cell { index: column as u64, text: Rc::clone(&no_text), ..*cell },
+                        true => Cell {
+                            index: column as u64,
+                            text: Rc::clone(&no_text),
+                            widest_text: Rc::clone(&no_text),
+                            ..*cell
+                        },
                         false => cell.clone(),
                     },
                     is_blank,

@@ -23,6 +23,8 @@ pub(crate) struct Cell {
     /// The short text on the entry, such as `x=7`. Empty for the empty entry that a new leader
     /// appends.
     pub(crate) text: Rc<str>,
+    /// The text that a cell with the most room has. A lesson's highlight names it.
+    pub(crate) widest_text: Rc<str>,
     /// The peer knows that the entry is committed.
     pub(crate) committed: bool,
     pub(crate) applied: bool,
@@ -195,10 +197,13 @@ fn cell(
         Some((theirs, text)) if theirs == entry => Rc::clone(text),
         _ => entry_text_within(entry, room).into(),
     };
+    let widest_text =
+        if room == CARD { Rc::clone(&text) } else { entry_text_within(entry, CARD).into() };
     Cell {
         index,
         term,
         text,
+        widest_text,
         committed: index <= marks.committed,
         applied: index <= marks.applied,
         stable: Some(index <= marks.stabled),

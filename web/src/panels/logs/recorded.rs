@@ -1,5 +1,7 @@
 //! The logs of a recording.
 
+use std::rc::Rc;
+
 use raft_sim::recording::RecordedPeer;
 
 use super::model::Cell;
@@ -17,10 +19,12 @@ pub(super) fn cells(peer: &RecordedPeer, (first, last): (u64, u64)) -> Vec<Optio
     let cell = |index| {
         let entry = peer.log.entry(index)?;
         let committed = index <= marks.committed;
+        let text: Rc<str> = command_text(entry.command.as_deref()).into();
         Some(Cell {
             index,
             term: entry.term,
-            text: command_text(entry.command.as_deref()).into(),
+            widest_text: Rc::clone(&text),
+            text,
             committed,
             applied: index <= marks.applied,
             stable: None,

@@ -238,9 +238,12 @@ fn broken_invariant(broken: &ViolationView, problem: &Problem, panel: &PanelProp
                     }
                 } else {
                     <span>{ lang.judge_only() }</span>
-                    <button class="main" onclick={shows_failure(panel, problem, Opening::Demo, |session| session.read(Simulation::scenario_to_judge))}>
-                        { lang.see_it() }
-                    </button>
+                    // That run would name the bug of a puzzle.
+                    if panel.session.puzzle().is_none() {
+                        <button class="main" onclick={shows_failure(panel, problem, Opening::Demo, |session| session.read(Simulation::scenario_to_judge))}>
+                            { lang.see_it() }
+                        </button>
+                    }
                 }
                 { for broken.peers.iter().map(|&id| html! {
                     <button class="soft" onclick={select(Selection::Peer(id))}>

@@ -34,8 +34,14 @@ pub(crate) fn Search(panel: &PanelProps) -> Html {
     let settings = use_state_eq(|| first_settings(progress.as_deref(), bug));
     let problem = use_state(|| None::<String>);
     let on_change = {
-        let settings = settings.clone();
-        use_callback((), move |changed: BugSearchSettings, ()| settings.set(changed))
+        let (settings, session) = (settings.clone(), panel.session.clone());
+        use_callback((), move |changed: BugSearchSettings, ()| {
+            // Its Stop button goes with its sentence.
+            if session.jobs().search().is_some_and(|it| it.settings != changed) {
+                background_jobs::cancel_search(&session);
+            }
+            settings.set(changed);
+        })
     };
     // A result is shown only below the sentence that it answers.
     let progress = progress.filter(|progress| progress.settings == *settings);

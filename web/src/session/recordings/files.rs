@@ -34,7 +34,7 @@ pub(super) type TextFile = (String, String);
 
 impl Session {
     pub(super) async fn open_files(self: &Rc<Self>, files: &[File]) {
-        let mut texts = Vec::new();
+        let (mut texts, mut refused) = (Vec::new(), 0);
         for file in files {
             if is_cluster_file(file).await {
                 self.import_and_open(file).await;
@@ -42,8 +42,14 @@ impl Session {
             }
             match self.read_text(file).await {
                 Ok(text) => texts.push((file.name(), text)),
-                Err(why) => self.tell(RecordingNotice::Refused(file.name(), why)),
+                Err(why) => {
+                    refused += 1;
+                    self.tell(RecordingNotice::Refused(file.name(), why));
+                }
             }
+        }
+        if refused > 0 && refused == files.len() {
+            self.close_earlier_recording();
         }
         self.open_texts(texts).await;
     }
@@ -68,24 +74,33 @@ impl Session {
                 logs.push((name, text));
             }
         }
+        let has_only_recordings = logs.is_empty() && !recordings.is_empty();
         if !logs.is_empty() {
             self.set_logs(logs);
             self.open_log().await;
             self.show_tool("patterns");
         }
-        self.add_recordings(runs_in(&borrowed(&recordings))).await;
+        if !self.add_recordings(runs_in(&borrowed(&recordings))).await && has_only_recordings {
+            self.close_earlier_recording();
+        }
     }
 
-    /// Plays the plain log. If it gives no run, the recording before it is closed all the same,
-    /// because its verdict would pass for that of this log.
+    /// For a file that gives no run: the verdict that is shown would pass for its own.
+    fn close_earlier_recording(self: &Rc<Self>) {
+        if self.shown_recording().is_some() {
+            self.return_to_previous_run();
+        }
+    }
+
+    /// Plays the plain log.
     pub(super) async fn open_log(self: &Rc<Self>) {
         let PlainLog { files, patterns, .. } = self.plain_log();
         let text = patterns.unwrap_or_default();
         let runs = translate_logs(&Patterns::read(&text), &borrowed(&files));
         let ids = runs.iter().map(|run| StoredRecording::id_of(&run.text)).collect();
         self.recordings.log.borrow_mut().played = Some(Rc::new(PlayedLog { patterns: text, ids }));
-        if !self.add_recordings(runs).await && self.shown_recording().is_some() {
-            self.return_to_previous_run();
+        if !self.add_recordings(runs).await {
+            self.close_earlier_recording();
         }
     }
 

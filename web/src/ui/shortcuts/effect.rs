@@ -63,7 +63,7 @@ pub(crate) fn resolve(
             let (id, _) = world.nodes().find(|(id, _)| Some(world.peer_number(*id)) == peer)?;
             Some(UiAction::Select(Selection::Peer(id)))
         }),
-        ShortcutAction::Console => Some(UiAction::Show(Tool::Store)),
+        ShortcutAction::Console => (!session.is_live()).then_some(UiAction::Show(Tool::Store)),
         ShortcutAction::Gallery => Some(UiAction::Show(Tool::Lessons)),
         ShortcutAction::ReplicationLesson => {
             act(SessionAction::StartLesson(Lesson::by_id("replication")?))
