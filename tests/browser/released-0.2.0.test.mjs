@@ -20,7 +20,7 @@ const press = (page, name) => page.getByRole("button", { name, exact: true }).cl
 async function assertStopsAt(page, name, us, roles) {
   await shown(page, name);
   await until(page, (now, us) => now.now_us === us && !now.running, us);
-  await button(page, /^\d+ violations?$/).waitFor();
+  await button(page, /^\d+ violations?(, \d+ ahead)?$/).waitFor();
   assert.deepEqual((await state(page)).peers.map(({ role }) => role), roles);
 }
 

@@ -127,6 +127,10 @@ test("Share saves typed logs and those of the playground as a picture", async (t
   await page.keyboard.press("Escape");
   await press(page, "Explore from here");
   await page.locator(".stage").waitFor();
+  await press(page, "Share");
+  await page.getByText("Picture of the logs").click();
+  assert.match(String(await saved("SVG")), />77<.*>x=1</);
+  await page.keyboard.press("Escape");
   await page.evaluate(() => {
     for (const [key, value] of [["count", "42"], ["price", "12500"], ["a-long-key", "a long value"]]) window.raft.put(key, value);
     const end = window.raft.state().now_us + 2_000_000;
@@ -135,7 +139,7 @@ test("Share saves typed logs and those of the playground as a picture", async (t
   await press(page, "Share");
   await page.getByText("Picture of the logs").click();
   const svg = String(await saved("SVG"));
-  assert.match(svg, />77<.*>x=1<.*>count=42</);
+  assert.match(svg, />count=42</);
   const texts = [...svg.matchAll(/<text[^>]*>(.*?)<\/text>/g)].map(([, text]) => text);
   const cells = await page.locator(".logs-picture .entry > span").evaluateAll((all) =>
     all.map((cell) => ({ text: cell.textContent, fits: cell.scrollWidth <= cell.parentElement.clientWidth })));

@@ -57,7 +57,7 @@ test("a peer of the other run is described as it is there", async (t) => {
   const term = Number(/term (\d+)/.exec(await peer.getAttribute("aria-label"))[1]);
   assert.ok(term < (await state(page)).peers[0].term);
   await peer.click();
-  await page.locator(".context .selected-head").getByText(new RegExp(`term ${term}\\b`)).waitFor();
+  assert.equal(await page.locator(".context .facts dd").first().innerText(), String(term));
   await assertSound(page, browser);
 });
 

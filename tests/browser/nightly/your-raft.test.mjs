@@ -101,13 +101,24 @@ flow("patterns are written beside the log, saved and loaded", async (page) => {
 });
 
 flow("a verdict goes with its log, also if the next one has the same name", async (page) => {
-  await drop(page, { "test.log": PLAIN_LOG.split("\n")[0] });
-  await page.getByRole("textbox", { name: "Patterns" }).fill(PATTERN);
+  const log = (lines) => ({ "test.log": lines.map((line, at) => `10:00:00.${150 + at} ${line}\n`).join("") });
+  const sound = [
+    "S0 becomes candidate in term 1",
+    "S1 becomes candidate in term 1",
+    "S0 -> S2 RequestVote term 1",
+    "S2 votes for S0 in term 1",
+    "S0 becomes leader in term 1",
+    "S0 -> S2 AppendEntries term 1",
+  ];
+  await drop(page, log(sound));
+  await shown(page, "test.log");
+  const editor = page.getByRole("textbox", { name: "Patterns" });
+  await editor.fill((await editor.inputValue()).replace(/^# Proposed.*\n/, ""));
   await button(page, "Play the log").click();
   await button(page, "No violations").waitFor();
-  await drop(page, { "test.log": PLAIN_LOG });
-  await button(page, "1 violation").waitFor();
-  await drop(page, { "test.log": PLAIN_LOG.split("\n")[0] });
+  await drop(page, log([...sound, "S1 becomes leader in term 1"]));
+  await button(page, /^\d+ violations?/).waitFor();
+  await drop(page, log(sound));
   await button(page, "No violations").waitFor();
   await drop(page, { "test.log": "FAIL\traft [build failed]\n" });
   await button(page, "No violations").waitFor({ state: "detached" });
@@ -168,7 +179,7 @@ flow("the recorders are those of raft-sim", async (page) => {
 
 async function solveExample(page) {
   await button(await tool(page, "Your lab"), "Try an example").click();
-  await button(page, /^\d+ violations?$/).waitFor();
+  await button(page, /^\d+ violations?(, \d+ ahead)?$/).waitFor();
   for (let hint = 0; hint < 3; hint += 1) await button(page, "Give me a hint").click();
   await button(page, "Counted too early").waitFor();
 }
