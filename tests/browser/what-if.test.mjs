@@ -131,10 +131,19 @@ test("Share saves typed logs and those of the playground as a picture", async (t
   await page.getByText("Picture of the logs").click();
   assert.match(String(await saved("SVG")), />77<.*>x=1</);
   await page.keyboard.press("Escape");
-  await page.evaluate(() => {
-    for (const [key, value] of [["count", "42"], ["price", "12500"], ["a-long-key", "a long value"]]) window.raft.put(key, value);
-    const end = window.raft.state().now_us + 2_000_000;
-    while (window.raft.state().now_us < end) window.raft.step(10);
+  await page.evaluate(async () => {
+    const { raft } = window;
+    await raft.open({ scenario: { version: raft.scenario().version, seed: 7, peers: 3 } });
+    raft.pause();
+    const run = (us) => {
+      const end = raft.state().now_us + us;
+      while (raft.state().now_us < end) raft.step(10);
+    };
+    run(3_000_000);
+    for (const [key, value] of [["price", "12500"], ["a-long-key", "a long value"], ["count", "42"]]) {
+      raft.put(key, value);
+      run(300_000);
+    }
   });
   await press(page, "Share");
   await page.getByText("Picture of the logs").click();
