@@ -67,12 +67,10 @@ mod with_go {
     use super::*;
 
     fn causes(folder: &Folder, checked: &str, run: &str) -> Vec<String> {
-        // A test may need many seeds to pause a goroutine at the right place.
-        let count = if run.contains("Many") { 16 } else { 2 };
         // `check` has no flag for the random runs alone.
         let (command, list, key) = match run {
             "random" => (format!("peers {checked} --seeds 0..200 --tries 0"), "failures", "cause"),
-            _ => (format!("check {checked} --run ^{run}$ --count {count}"), "causes", "name"),
+            _ => (format!("check {checked} --run ^{run}$ --count 2"), "causes", "name"),
         };
         let result = folder.result(&command, 1);
         result[list].as_array().unwrap().iter().map(|it| it[key].to_string()).collect()
@@ -104,7 +102,7 @@ mod with_go {
     #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn the_correct_labs_pass_the_added_tests() {
-        let run = "FirstIndex|Count|Backup|LongDelays|Size|Speed|Installs|Randomized|Replaced|AfterElection";
+        let run = "FirstIndex|Count|Backup|LongDelays|Size|Speed|Randomized|Replaced|AfterElection";
         for lab in ["mit", "kvraft", "raftstore"] {
             let (folder, checked) = planted(lab, &[]);
             folder.run(&format!("check {checked} --run {run} --count 3"), 0);

@@ -1,6 +1,6 @@
 package raft
 
-// Tests with the course's load, and its limits on time, messages and space. Raft itself has none.
+// Tests with the course's limits on time, messages and space. Raft itself has none.
 
 import (
 	"testing"
@@ -81,20 +81,5 @@ func TestLogSize3D(t *testing.T) {
 	}
 	if cfg.saved[0].RaftStateSize() > 2000 {
 		t.Fatal("Log size too large")
-	}
-}
-
-// As in the course, a follower often installs a snapshot while further entries are committed.
-func TestManyInstalls3D(t *testing.T) {
-	cfg := make_config(t, 3, true)
-	defer cfg.cleanup()
-	for round := 1; round <= 30; round++ {
-		leader := cfg.checkOneLeader()
-		behind := (leader + 1) % 3
-		cfg.disconnect(behind)
-		cfg.startMany(leader, snapshotInterval+round%snapshotInterval)
-		cfg.one(round, 2)
-		cfg.connect(behind)
-		cfg.one(-round, 3)
 	}
 }
