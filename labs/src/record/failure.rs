@@ -109,8 +109,9 @@ pub(super) fn read(
     if stack.first().is_some_and(|first| first.contains("test timed out")) {
         stack.truncate(1);
     }
-    // A test that exits has only logged its earlier messages.
-    if stack.is_empty() && (last.is_fatal || reports.is_empty() || !has_testers_reason) {
+    // After `log.Fatalf`, the tester gives no reason, and its earlier messages are only logs.
+    let is_exit = last.is_fatal || last.is_logged && !has_testers_reason;
+    if stack.is_empty() && (is_exit || reports.is_empty()) {
         reports.splice(..0, last.lines);
     }
     let lines = if printed.has_race { [stack, reports] } else { [reports, stack] }.concat();
