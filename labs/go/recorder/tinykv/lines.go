@@ -49,6 +49,19 @@ func (l *recMarkedLines) of(field *recField, wantsFirst bool) string {
 	return ""
 }
 
+// ofClearedVote returns the line that has taken back a vote within its term. Before the next
+// reading, another line may have changed the role or voted again.
+func (l *recMarkedLines) ofClearedVote(old, now recState) string {
+	if now.term != old.term || old.vote == 0 || now.vote == old.vote {
+		return ""
+	}
+	first := l.of(recVote, true)
+	if now.vote != 0 && first == l.of(recVote, false) {
+		return ""
+	}
+	return first
+}
+
 // ofMessage finds the assignment that has appended to an outbox of this length.
 func (l *recMarkedLines) ofMessage(position int) string {
 	recMarkGuard.Lock()

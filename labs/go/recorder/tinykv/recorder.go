@@ -1,22 +1,17 @@
 // Records the tests of TinyKV's projects 2 and 3A for the Raft playground. MIT or Apache-2.0.
-//
 // Put this file into the folder `raft`, and change one word in raft.go:
 //
 //	func (r *Raft) Step(   ->   func (r *Raft) recStep(
 //
-// Then `go test ./raft -run 2AB` writes one file for each test into `raft/recordings`.
-// Undo both steps before you hand in.
+// Then `go test ./raft -run 2AB` writes one file for each test into `raft/recordings`. Undo both steps before you hand in.
 //
-// Such a recording shows less than one of `raft-sim record`. The test's result is missing, a
-// partition shows only as lost messages, and a crash shows only when the peer starts again.
-//
-// The recorder finds the skeleton's fields by their names, also in nested structs. If it misses
-// one, the recording says so, and you can name it:
+// Such a recording shows less than one of `raft-sim record`. The test's result is missing, a partition shows only as
+// lost messages, and a crash shows only when the peer starts again. The recorder finds the skeleton's fields by their
+// names, also in nested structs. If it misses one, the recording says so, and you can name it:
 //
 //	RAFT_SIM_FIELDS=commit=RaftLog.agreed go test ./raft -run 2AB
 //
-// This is one file so that it is easy to add. Its parts are the file, the inputs of a peer, and
-// the reader of a Raft, which `raft-sim peers` uses, too. It is written in Go 1.13, as TinyKV is.
+// This is one file so that it is easy to add. It is in Go 1.13, as TinyKV is. `raft-sim peers` uses its reader, too.
 
 package raft
 
@@ -458,11 +453,11 @@ func recNumber(v reflect.Value) uint64 {
 
 // The reader.
 
-// recLines knows which of the student's lines have changed the fields since the last follow.
-// Its results are the field `source` of an event, or nothing.
+// recLines gives the student's lines that have changed a field since the last follow, as an event's `source`, or nothing.
 type recLines interface {
 	follow()
 	of(field *recField, wantsFirst bool) string
+	ofClearedVote(old, now recState) string
 	ofMessage(position int) string
 }
 
@@ -471,9 +466,10 @@ var recNewLines = func(*Raft) recLines { return recNoLines{} }
 
 type recNoLines struct{}
 
-func (recNoLines) follow()                   {}
-func (recNoLines) of(*recField, bool) string { return "" }
-func (recNoLines) ofMessage(int) string      { return "" }
+func (recNoLines) follow()                            {}
+func (recNoLines) of(*recField, bool) string          { return "" }
+func (recNoLines) ofClearedVote(_, _ recState) string { return "" }
+func (recNoLines) ofMessage(int) string               { return "" }
 
 // A recReader turns the states of one Raft into events, each from the value of `do` on.
 type recReader struct {
@@ -550,7 +546,7 @@ func (r *recReader) readState(storage Storage) {
 	}
 	term, role := text(recTerm, now.term), text(recRole, `"`+now.role+`"`)
 	vote, commit := text(recVote, r.numberOf(now.vote)), text(recCommit, now.commit)
-	if source := r.sourceOfClearedVote(old, now); source != "" {
+	if source := r.lines.ofClearedVote(old, now); source != "" {
 		old.vote = 0
 		r.add(`"state"%s%s`, text(recVote, 0), source)
 	}
@@ -568,19 +564,6 @@ func (r *recReader) readState(storage Storage) {
 	if now.commit != old.commit {
 		r.add(`"state"%s%s`, commit, r.lines.of(recCommit, false))
 	}
-}
-
-// sourceOfClearedVote returns the line that has taken back a vote within its term. Before the next
-// reading, another line may have changed the role or voted again.
-func (r *recReader) sourceOfClearedVote(old, now recState) string {
-	if now.term != old.term || old.vote == 0 || now.vote == old.vote {
-		return ""
-	}
-	first := r.lines.of(recVote, true)
-	if now.vote != 0 && first == r.lines.of(recVote, false) {
-		return ""
-	}
-	return first
 }
 
 func (r *recReader) readSnapshot(storage Storage) {
