@@ -10,6 +10,7 @@ use web_sys::Blob;
 use super::{NoticeKind, OpenOptions, Session, unix_time_ms};
 use crate::i18n::Lang;
 use crate::model::simulation::{LoadError, Simulation};
+use crate::model::stores::members;
 use crate::platform::files::{self, ReadError};
 use crate::storage::{
     BYTES_MAX, ClusterList, ClusterListError, ExportFile, FILE_BYTES_MAX, StoredData,
@@ -70,12 +71,13 @@ impl Session {
         let file = ExportFile::decode(&Bytes::from(bytes));
         let file = file.map_err(|error| ImportError::NotAdded(error.into()))?;
         let started = Simulation::load(&file.contents, true).map_err(ImportError::NotStarted)?;
+        let peers = started.as_ref().map_or(0, |run| members(run.world()).len() as u64);
         if let Some(run) = started.filter(|_| file.contents.bytes() > BYTES_MAX) {
             self.replace_in_memory(run);
             self.show_notice(NoticeKind::TooLargeToSave);
             return Ok(None);
         }
-        let added = ClusterList::default().import(&file, unix_time_ms()).await;
+        let added = ClusterList::default().import(&file, peers, unix_time_ms()).await;
         let id = added.map_err(ImportError::NotAdded)?.id;
         self.ask_to_keep_storage();
         Ok(Some(id))

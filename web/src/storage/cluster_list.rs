@@ -181,17 +181,19 @@ impl ClusterList {
         now_ms: u64,
     ) -> Result<ClusterEntry, ClusterListError> {
         let ExportFile { contents, .. } = self.export(id).await?;
-        self.import(&ExportFile { name: normalize_name(name), contents }, now_ms).await
+        let peers = self.list().await?.iter().find(|it| it.id == id).map_or(0, |it| it.peers);
+        self.import(&ExportFile { name: normalize_name(name), contents }, peers, now_ms).await
     }
 
-    /// Adds the data of a file as a new cluster. The caller must first check that the peers in the
-    /// file can start.
+    /// Adds the data of a file as a new cluster with so many members. The caller must first check
+    /// that they can start.
     ///
     /// # Errors
     /// The data cannot be written. Nothing is added.
     pub async fn import(
         &self,
         file: &ExportFile,
+        peers: u64,
         now_ms: u64,
     ) -> Result<ClusterEntry, ClusterListError> {
         let mut saved = self.create(&file.name, now_ms).await?;
@@ -200,7 +202,7 @@ impl ClusterList {
             let _ = self.delete(saved.id).await;
             return Err(error);
         }
-        saved.peers = (file.contents.peers.len() + file.contents.damaged.len()) as u64;
+        saved.peers = peers;
         saved.bytes = file.contents.bytes();
         self.record_use(saved.id, saved.peers, saved.bytes, now_ms).await?;
         Ok(saved)

@@ -115,8 +115,9 @@ async fn a_copy_has_everything_and_lives_its_own_life() {
     fill("copy", "1").await;
     // The original may be running.
     let (mut original, before, _) = opened("copy").await;
+    clusters.record_use(0, 4, 8, 1).await.expect("it is noted");
     let copy = clusters.copy(0, "a copy", 9).await.expect("a copy");
-    assert_eq!((copy.id, copy.name.as_str(), copy.peers, copy.bytes), (1, "a copy", 1, 8));
+    assert_eq!((copy.id, copy.name.as_str(), copy.peers, copy.bytes), (1, "a copy", 4, 8));
     original.commit(&one("a", "2")).await.expect("a commit");
     let contents = reloaded("copy.1").await;
     assert_eq!((kv(&contents), contents.cluster), (pairs(&[("a", "1")]), Some(text("record"))));
@@ -143,7 +144,7 @@ async fn a_disk_goes_through_a_file_into_a_cluster_of_its_own() {
 
     let file = clusters.export(0).await.expect("a file").encode().expect("it is small");
     let file = ExportFile::decode(&file.into()).expect("what was written");
-    assert_eq!(clusters.import(&file, 5).await.expect("a cluster").id, 1);
+    assert_eq!(clusters.import(&file, 3, 5).await.expect("a cluster").id, 1);
     let (original, copy) = (reloaded("file").await, reloaded("file.1").await);
     assert_eq!((&original.peers, &original.cluster), (&copy.peers, &copy.cluster));
     assert_eq!(copy.damaged.keys().collect::<Vec<_>>(), [&3], "damage is not lost on the way");
@@ -185,7 +186,7 @@ async fn an_import_that_fails_leaves_nothing() {
     // The first put changes the list. The second one is the first of the new disk.
     for number in 2..9 {
         let back = break_put(number, "throw");
-        let outcome = clusters.import(&file, 5).await;
+        let outcome = clusters.import(&file, 3, 5).await;
         undo(&back);
         let Err(error) = outcome else { continue };
         let full = matches!(
@@ -198,7 +199,7 @@ async fn an_import_that_fails_leaves_nothing() {
     }
     let mut large = file;
     large.contents.cluster = Some(vec![0; usize::try_from(BYTES_MAX).unwrap() + 1].into());
-    let error = clusters.import(&large, 5).await.expect_err("too large");
+    let error = clusters.import(&large, 3, 5).await.expect_err("too large");
     assert_eq!(error, ClusterListError::Write(DiskLost::TooLarge(BYTES_MAX)));
     assert_eq!(ids(&listed(&clusters).await), [0]);
 }
