@@ -255,7 +255,13 @@ pub(crate) fn fate_of_entry(timeline: &Timeline, id: EntryId) -> (Ending, Option
     let commit = commit_of(timeline.tape(), world, id.index);
     let ending = ending_of(world, id, commit);
     let is_seen = ending == Ending::Done && id.term > Narration::inherited_term(world);
-    (ending, commit.filter(|_| is_seen).map(|mark| mark.at_us))
+    // After lost data, another entry may have been committed at this index first.
+    let is_own = |mark: &&Mark| {
+        mark.term == id.term
+            || committed_term(world, id.index) == Some(id.term)
+            || world.recording().is_some()
+    };
+    (ending, commit.filter(|_| is_seen).filter(is_own).map(|mark| mark.at_us))
 }
 
 /// `commit` is the first commit of the entry's index, which may have been that of another entry.

@@ -1,6 +1,6 @@
 //! Checks the header and the panels against each other, and against the run.
 
-use raft_core::{EntryId, StateRole};
+use raft_core::{EntryId, StateRole, Storage};
 use raft_kv::{PeerStorage, StoreRules};
 use raft_sim::judge::{Linearizability, RecentHistory};
 use raft_sim::{Node, World};
@@ -192,15 +192,15 @@ impl Oracle {
         }
     }
 
-    /// The stores of the voters and the number of learners, on the peer that has applied the most.
+    /// The stores of the voters and the number of learners, on the peer that has applied the
+    /// latest entry.
     fn configuration(&self) -> (Vec<u64>, usize) {
+        let applied = |it: &PeerStorage| (it.term(it.applied_index()).ok(), it.applied_index());
         let of = |(_, node): (u64, &Node)| match node.peer() {
-            Some(peer) => {
-                Some((peer.storage().applied_index(), peer.raft().tracker().conf_state()))
-            }
+            Some(peer) => Some((applied(peer.storage()), peer.raft().tracker().conf_state())),
             None => {
                 let disk = PeerStorage::open(node.disk(), 1, StoreRules::default()).ok()?;
-                Some((disk.applied_index(), disk.conf_state().clone()))
+                Some((applied(&disk), disk.conf_state().clone()))
             }
         };
         let known = self.world.nodes().filter_map(of).filter(|(_, it)| !it.voters.is_empty());
