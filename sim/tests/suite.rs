@@ -28,6 +28,7 @@ mod listening;
 mod liveness;
 mod members;
 mod open;
+mod operator;
 #[cfg(unix)]
 mod peers;
 mod record;

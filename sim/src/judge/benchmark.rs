@@ -3,7 +3,7 @@
 use super::{Batch, RunConfig, Verdict};
 use crate::scenario::Span;
 use crate::scenario::command::Command;
-use crate::scenario::nemesis::NemesisSettings;
+use crate::scenario::nemesis::{FaultClass, NemesisSettings};
 use crate::world::variant::ClusterVariant;
 
 /// Number of peers of a [`busy`] cluster.
@@ -25,6 +25,7 @@ pub const BUSY_US: u64 = 30_000_000;
 /// write applies many entries.
 pub fn busy() -> RunConfig {
     let span = Some(Span { min_us: 1_000, max_us: 10_000 });
+    let classes = FaultClass::ALL.into_iter();
     let nemesis = NemesisSettings {
         faults_us: Some(BUSY_US),
         peers: Some(BUSY_PEERS),
@@ -33,6 +34,7 @@ pub fn busy() -> RunConfig {
         tick_us: Some(50_000),
         latency: span,
         sync: span,
+        classes: classes.filter(|class| class.is_survivable() && !class.is_operation()).collect(),
         ..NemesisSettings::default()
     };
     let mut trial = RunConfig::honest(nemesis);

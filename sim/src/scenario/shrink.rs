@@ -62,7 +62,7 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
         self.fewer_commands();
         self.fewer_peers();
         self.simpler_settings();
-        self.simpler_requests();
+        self.simpler_commands();
         self.shorter();
         self.rounder();
     }
@@ -92,8 +92,7 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
     }
 
     fn attempt_commands(&mut self, commands: Vec<TimedCommand>) -> bool {
-        let candidate = Scenario { commands, ..self.best.clone() };
-        self.attempt_with_luck(candidate)
+        self.attempt_with_luck(fitted(Scenario { commands, ..self.best.clone() }))
     }
 
     /// Finds the shortest prefix of the commands that still fails, by bisection.
@@ -146,10 +145,7 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
         let mut sizes: Vec<_> = sizes.collect();
         sorting::sort_by_key(&mut sizes, |&(peers, spares)| (peers + spares, spares));
         for (peers, spares) in sizes {
-            let mut candidate = Scenario { peers, spares, ..self.best.clone() };
-            let stores = candidate.stores();
-            candidate.commands.retain_mut(|timed| fit(&mut timed.command, stores));
-            if self.attempt_with_luck(candidate) {
+            if self.attempt_with_luck(fitted(Scenario { peers, spares, ..self.best.clone() })) {
                 return;
             }
         }
@@ -167,7 +163,7 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
         }
     }
 
-    fn simpler_requests(&mut self) {
+    fn simpler_commands(&mut self) {
         for at in 0..self.best.commands.len() {
             for simpler in simpler(&self.best.commands[at].command) {
                 let mut commands = self.best.commands.clone();
@@ -237,6 +233,17 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
     }
 }
 
+/// Fits each command to the machines that exist at its time, or leaves it out.
+fn fitted(mut scenario: Scenario) -> Scenario {
+    let mut stores = scenario.stores();
+    scenario.commands.retain_mut(|TimedCommand { command, .. }| {
+        let fits = fit(command, stores);
+        stores = command.stores_after(stores);
+        fits
+    });
+    scenario
+}
+
 /// Changes a command so that it fits a smaller cluster. Returns false if that is impossible.
 fn fit(command: &mut Command, stores: u64) -> bool {
     match command {
@@ -245,13 +252,18 @@ fn fit(command: &mut Command, stores: u64) -> bool {
             groups.retain(|group| !group.is_empty());
         }
         Command::OnlyLinks { ways } => ways.retain(|&(from, to)| from <= stores && to <= stores),
+        Command::AddPeer { peer } => *peer = (stores + 1).min(*peer),
         _ => {}
     }
     command.validate(stores).is_ok()
 }
 
-/// Simpler requests than this one, the simplest first.
+/// Simpler commands than this one, the simplest first.
 fn simpler(command: &Command) -> Vec<Command> {
+    if let Command::Configure(new) = command {
+        let fewer = new.parts().into_iter().map(|(_, part)| new.without(&part));
+        return fewer.map(|new| Command::Configure(Box::new(new))).collect();
+    }
     let Command::Request { client, op, to } = command else { return Vec::new() };
     let parts: Vec<_> = match op {
         Op::Batch { ops } => ops.clone(),
@@ -311,6 +323,7 @@ resets!(
 mod tests {
     use super::*;
     use crate::scenario::nemesis::{Nemesis, NemesisSettings};
+    use crate::scenario::new_settings::NewSettings;
 
     fn nemesis(seed: u64) -> Scenario {
         Nemesis::scenario(seed, &NemesisSettings::default())
@@ -399,6 +412,24 @@ mod tests {
         let mut ring = Command::ring(5);
         assert!(fit(&mut ring, 2));
         assert_eq!(ring, Command::OnlyLinks { ways: vec![(1, 2), (2, 1)] });
+    }
+
+    #[test]
+    fn of_several_joins_and_new_settings_only_those_that_matter_stay() {
+        let [on, off] = [Some(true), Some(false)];
+        let configure = |new| Command::Configure(Box::new(new));
+        let needed = NewSettings { pre_vote: on, ..NewSettings::default() };
+        let commands = [
+            Command::AddPeer { peer: 6 },
+            configure(NewSettings { check_quorum: on, follower_reads: off, ..needed }),
+            Command::AddPeer { peer: 7 },
+            Command::Crash { peer: 7 },
+        ];
+        let commands = commands.map(|command| TimedCommand { at_us: 0, command }).into();
+        let fails = |it: &Scenario| it.at_end().settings.pre_vote && it.at_end().spares > 0;
+        let shrunk = shrink(&Scenario { commands, ..Scenario::new(1) }, 1_000, fails).scenario;
+        let left: Vec<_> = shrunk.commands.into_iter().map(|timed| timed.command).collect();
+        assert_eq!(left, [Command::AddPeer { peer: 2 }, configure(needed)]);
     }
 
     #[test]

@@ -10,7 +10,7 @@ use crate::scenario::nemesis::NemesisSettings;
 pub const PINNED_SEEDS: [(u64, &str); 5] = [
     (0, "92289104192d0b98"),
     (1, "e00759d7955e3e3a"),
-    (904, "5624dbc0e0455691"),
+    (904, "36ed22703053341f"),
     (37_970, "233fd28eda50fb9a"),
     (49_999, "5654f53935e3a79f"),
 ];

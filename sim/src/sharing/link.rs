@@ -167,7 +167,7 @@ impl SharedRun {
             in_range(Quantity::LengthOfView, text.len() as u64, 0, VIEW_TEXT_BYTES_MAX as u64)?;
         }
         let Some(lesson) = &self.scene else { return Ok(()) };
-        lesson.validate(self.scenario.stores())?;
+        lesson.validate(self.scenario.at_end().stores())?;
         let mut scenario = &self.scenario;
         for step in &lesson.steps {
             scenario = step.scenario.as_deref().unwrap_or(scenario);

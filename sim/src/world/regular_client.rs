@@ -19,6 +19,12 @@ impl Request {
     pub fn is_regular(&self) -> bool {
         self.client == REGULAR_CLIENT
     }
+
+    /// Returns false if the world has sent the request by itself, as the regular client or as the
+    /// operator.
+    pub fn is_of_command(&self) -> bool {
+        self.client < CLIENTS_MAX
+    }
 }
 
 /// The state of this client.

@@ -4,8 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::command::Command;
 use crate::scenario::faults::{ClientFault, ClockFault, CrashPoint, DiskFault, LinkFault, Links};
+use crate::scenario::new_settings::NewSettings;
 use crate::scenario::rng::WorldRng;
-use crate::scenario::{MemberChange, Op, Role, Span, TimedCommand};
+use crate::scenario::{MemberChange, Op, Role, Scenario, Span, TimedCommand};
 
 /// Faults that are turned on and off together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -72,6 +73,10 @@ pub enum FaultClass {
     Members,
     /// Leadership is handed over.
     Transfers,
+    /// A new machine joins as a learner, and is promoted.
+    Joins,
+    /// Settings change on all peers at once, to values with which a healthy cluster works.
+    Settings,
     /// A peer's disk is wiped or set back to an earlier state. Raft does not promise to survive
     /// that.
     Amnesia,
@@ -79,7 +84,7 @@ pub enum FaultClass {
 
 impl FaultClass {
     /// Every class, including those that a cluster is not expected to survive.
-    pub const ALL: [Self; 31] = [
+    pub const ALL: [Self; 33] = [
         Self::Loss,
         Self::Duplicates,
         Self::Tails,
@@ -110,12 +115,19 @@ impl FaultClass {
         Self::Storms,
         Self::Members,
         Self::Transfers,
+        Self::Joins,
+        Self::Settings,
         Self::Amnesia,
     ];
 
     /// Returns true if Raft promises to survive the faults of this class.
     pub fn is_survivable(self) -> bool {
         self != Self::Amnesia
+    }
+
+    /// Returns true if this class changes the machines or the settings of a run.
+    pub fn is_operation(self) -> bool {
+        matches!(self, Self::Joins | Self::Settings)
     }
 
     /// Returns true if the faults of this class make clocks run at different rates. Leases are not
@@ -176,13 +188,15 @@ impl FaultClass {
                 let op = Op::TransferLeader { to: plan.peer() };
                 plan.at(0, Command::request(op));
             }
+            Self::Joins => plan.join(),
+            Self::Settings => plan.configure(),
         }
     }
 
     fn strike_links(self, plan: &mut Plan<'_>) {
         let permille = plan.rng.pick(&[10, 100, 300, 700]);
         let delay = plan.rng.pick(&[500_000, 1_500_000, LATE_MAX_US]);
-        let latency = plan.latency;
+        let latency = plan.scenario.settings.latency;
         let (on, fault, end) = match self {
             Self::Loss => {
                 let loss = |permille| LinkFault::Loss { permille };
@@ -368,8 +382,12 @@ pub(crate) type Strike = (u64, FaultClass);
 /// Collects the commands of faults.
 pub(super) struct Plan<'a> {
     pub(super) rng: &'a mut WorldRng,
+    /// The machines and the settings at the start.
+    pub(super) scenario: &'a Scenario,
+    /// The number of machines, with those that have joined.
     pub(super) peers: u64,
-    pub(super) latency: Span,
+    /// The settings that must keep their values.
+    pub(super) fixed: NewSettings,
     /// The start time of the fault that is being planned.
     pub(super) at_us: u64,
     pub(super) commands: &'a mut Vec<TimedCommand>,
@@ -378,7 +396,7 @@ pub(super) struct Plan<'a> {
 
 impl Plan<'_> {
     /// Adds a command at this time after the start of the fault.
-    fn at(&mut self, delay_us: u64, command: Command) {
+    pub(super) fn at(&mut self, delay_us: u64, command: Command) {
         self.commands.push(TimedCommand { at_us: self.at_us + delay_us, command });
     }
 
@@ -389,12 +407,12 @@ impl Plan<'_> {
     }
 
     /// Draws a duration from 50 milliseconds to about 6 seconds, on a logarithmic scale.
-    fn a_while(&mut self) -> u64 {
+    pub(super) fn a_while(&mut self) -> u64 {
         let shortest_us = 50_000 << self.rng.below(7);
         shortest_us + self.rng.below(shortest_us)
     }
 
-    fn peer(&mut self) -> u64 {
+    pub(super) fn peer(&mut self) -> u64 {
         1 + self.rng.below(self.peers)
     }
 

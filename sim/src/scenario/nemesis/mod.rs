@@ -6,6 +6,7 @@
 //! can be read, shortened and shared.
 
 mod fault_classes;
+mod operations;
 mod uncommon;
 
 use serde::{Deserialize, Serialize};
@@ -14,6 +15,7 @@ pub use self::fault_classes::FaultClass;
 use self::fault_classes::Plan;
 pub(crate) use self::fault_classes::{LATE_MAX_US, Strike};
 use crate::scenario::command::{CLIENTS_MAX, Command};
+use crate::scenario::new_settings::NewSettings;
 use crate::scenario::rng::{WorldRng, mix};
 use crate::scenario::{
     COMMANDS_MAX, HOUR_US, Op, PEERS_MAX, Reads, Scenario, Settings, Span, TimedCommand,
@@ -22,6 +24,11 @@ use crate::sorting;
 
 /// Makes the random numbers differ from those of a world with the same seed.
 const SALT: u64 = 0x004E_454D_4553_4953;
+/// Makes the random numbers of operations differ from those of the other classes.
+const OPERATIONS_SALT: u64 = 0x4F50_4552_4154_4F52;
+/// Share of the runs with [operations](FaultClass::is_operation), in thousandths. It is small,
+/// because further machines slow a run down.
+const OPERATIONS_PERMILLE: u32 = 125;
 /// Default number of ticks with faults.
 pub(crate) const FAULTS_TICKS: u64 = 2_000;
 /// Maximum number of requests in a run. The other commands are faults.
@@ -103,17 +110,38 @@ impl Nemesis {
         let mut commands = requests(&mut rng, settings, faults_us);
         let mut classes: Vec<(FaultClass, u32)> = Vec::new();
         let (mut faults, mut strikes) = (Vec::new(), Vec::new());
-        for &class in &settings.classes {
+        let mut plan = Plan {
+            rng: &mut rng,
+            scenario: &scenario,
+            peers: scenario.stores(),
+            fixed: NewSettings {
+                latency: settings.latency,
+                sync: settings.sync,
+                ..NewSettings::default()
+            },
+            at_us: 0,
+            commands: &mut faults,
+            strikes: &mut strikes,
+        };
+        for &class in settings.classes.iter().filter(|class| !class.is_operation()) {
             // Draw this even if it is not used, so that later random numbers stay the same.
-            let period_us = 800_000 << rng.below(6);
-            if rng.chance(500) {
-                let (peers, latency) = (scenario.stores(), scenario.settings.latency);
-                let (commands, strikes) = (&mut faults, &mut strikes);
-                let mut plan = Plan { rng: &mut rng, peers, latency, at_us: 0, commands, strikes };
+            let period_us = 800_000 << plan.rng.below(6);
+            if plan.rng.chance(500) {
                 classes.push((class, class.plan(&mut plan, period_us, faults_us)));
             }
         }
-        if rng.chance(300) && !classes.iter().any(|(class, _)| class.bends_time()) {
+        let bends_time = classes.iter().any(|(class, _)| class.bends_time());
+        // Wrong clocks break leases even in a correct cluster.
+        plan.fixed.reads = bends_time.then_some(scenario.settings.reads);
+        let mut operations_rng = WorldRng::new(mix(seed, OPERATIONS_SALT));
+        if operations_rng.chance(OPERATIONS_PERMILLE) {
+            let mut plan = Plan { rng: &mut operations_rng, ..plan };
+            for &class in settings.classes.iter().filter(|class| class.is_operation()) {
+                let period_us = 800_000 << plan.rng.below(3);
+                classes.push((class, class.plan(&mut plan, period_us, faults_us)));
+            }
+        }
+        if rng.chance(300) && !bends_time {
             scenario.settings.reads = Reads::Lease;
             scenario.settings.check_quorum = true;
         }
@@ -129,8 +157,9 @@ impl Nemesis {
         sorting::sort_by_key(&mut commands, |timed| timed.at_us);
         commands.push(TimedCommand { at_us: faults_us, command: Command::HealAll });
         scenario.commands = commands;
-        let calm_us = election_us(&scenario.settings) * u64::from(settings.calm_timeouts);
-        let late_us = LATE_MAX_US + (scenario.stores() + 1) * scenario.settings.client_timeout_us;
+        let end = scenario.at_end();
+        let calm_us = election_us(&end.settings) * u64::from(settings.calm_timeouts);
+        let late_us = LATE_MAX_US + (end.stores() + 1) * end.settings.client_timeout_us;
         let (well_us, quiet_us) = (faults_us + calm_us, faults_us + calm_us.max(late_us));
         (Self { scenario, classes, healed_us: faults_us, well_us, quiet_us }, strikes)
     }
@@ -278,13 +307,14 @@ mod tests {
     }
 
     #[test]
-    fn each_class_is_on_in_about_half_of_the_runs_and_then_does_something() {
+    fn each_class_is_on_in_its_share_of_the_runs_and_then_does_something() {
         let settings = NemesisSettings::default();
         let runs: Vec<_> = (0..200).map(|seed| Nemesis::new(seed, &settings).classes).collect();
         for &class in &settings.classes {
             let on = runs.iter().flatten().filter(|(on, _)| *on == class);
             let strikes: Vec<_> = on.map(|(_, strikes)| *strikes).collect();
-            assert!((70..130).contains(&strikes.len()), "{class:?}");
+            let share = if class.is_operation() { 12..40 } else { 70..130 };
+            assert!(share.contains(&strikes.len()), "{class:?}");
             assert!(strikes.iter().all(|&strikes| strikes > 0), "{class:?}");
         }
     }

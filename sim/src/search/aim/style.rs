@@ -128,6 +128,8 @@ fn make_room_for_moves(
     tick_us: u64,
     rng: &mut WorldRng,
 ) {
+    // Moves count on the machines and the settings of the start.
+    nemesis.classes.retain(|class| !class.is_operation());
     if focus == Focus::Leaders {
         let kept_permille = rng.pick(&[0, 100, 300]);
         // Late copies of reads make a history with many open requests too hard to judge.

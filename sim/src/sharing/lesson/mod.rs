@@ -229,8 +229,12 @@ impl Lesson {
         for step in &self.steps {
             if let Some(scenario) = &step.scenario {
                 scenario.validate()?;
-                stores = scenario.stores();
+                stores = scenario.at_end().stores();
             }
+            let solution = step.solution.iter().map(|it| &it.command);
+            let revealed = step.reveal.iter().flat_map(|it| &it.commands);
+            let commands = step.commands.iter().chain(solution).chain(revealed);
+            stores = commands.fold(stores, |stores, command| command.stores_after(stores));
             step.validate(stores)?;
         }
         Ok(())
