@@ -142,20 +142,6 @@ test("a workload runs, one order explains its answers, and it stops", async (t) 
   await assertSound(page, browser);
 });
 
-test("reads are served otherwise from the same moment on", async (t) => {
-  const { browser, page } = await start(t, "Store");
-  await page.evaluate(() => window.raft.pause());
-  const before = (await state(page)).now_us;
-  await fromMenu(page, "How reads work");
-  await page.getByRole("combobox", { name: "Reads", exact: true }).selectOption("through the log");
-  await until(page, ({ now_us }, then) => now_us === then, before);
-  await page.getByRole("combobox", { name: "Who serves reads" }).selectOption("Followers serve reads, too.");
-  await until(page, ({ now_us }, then) => now_us === then, before);
-  const { settings } = await page.evaluate(() => window.raft.scenario());
-  assert.deepEqual([settings.reads, settings.follower_reads], ["log", true]);
-  await assertSound(page, browser);
-});
-
 test("answers that no order explains are marked, and the page says why", async (t) => {
   const { browser, page } = await start(t, "Store");
   // Without sessions, a write that comes again later overwrites what came after it.

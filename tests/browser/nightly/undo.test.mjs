@@ -36,14 +36,14 @@ async function visitCode(page) {
   await prompt(page).waitFor();
 }
 
-test("after a change of the read mode, writes outlive Code, a lesson, another change and Back", async (t) => {
+test("after a change of the read mode, writes outlive Code, a lesson and another change", async (t) => {
   const { browser, page } = await pausedCluster(t);
   const choose = async (index) => {
     await tool(page, "Store");
     await page.locator(".store-menu summary").click();
-    await press(page, "How reads work");
-    await page.locator(".store-more select").first().selectOption({ index });
-    await returnButton(page).waitFor();
+    await press(page, "Settings");
+    await page.getByRole("combobox", { name: "Reads", exact: true }).selectOption({ index });
+    await tool(page, "Store");
   };
   await choose(2);
   await put(page, "mine");
@@ -58,8 +58,6 @@ test("after a change of the read mode, writes outlive Code, a lesson, another ch
   assert.deepEqual(await keys(page), ["mine"]);
   await choose(0);
   assert.equal(await undoNotice(page).count(), 0);
-  await page.goBack();
-  await undo(page);
   assert.deepEqual(await keys(page), ["mine"]);
   await assertSound(page, browser);
 });

@@ -34,6 +34,14 @@ impl Selection {
         }
     }
 
+    /// The highest id of the machines that are part of the selection, or 0.
+    pub fn last_machine(&self) -> u64 {
+        match self {
+            Self::Peer(id) | Self::Link(_, id) => *id,
+            _ => 0,
+        }
+    }
+
     /// The index of the selected entry.
     pub fn index(&self) -> Option<u64> {
         match self {

@@ -10,9 +10,10 @@ use raft_core::{Event, Ignored, Rejected};
 use raft_kv::key_layout;
 use raft_sim::internal::PeerName;
 use raft_sim::internal::inside::REGION;
-use raft_sim::{HappeningKind, Node, World, sorting};
+use raft_sim::{Command, HappeningKind, Node, World, sorting};
 
 use crate::model::peer_label::peer_name;
+use crate::model::peer_log::{marks, term_at};
 
 /// Returns the id of the store that holds `peer`. The page shows store ids, because a peer that is
 /// removed and added again gets a new peer id.
@@ -73,16 +74,32 @@ pub fn voting_members(world: &World) -> Vec<u64> {
     stores_of_members(world, |member| member.role() != PeerRole::Learner)
 }
 
+/// The command that adds a peer on an unused machine, or else on a new one. None at nine peers.
+pub fn next_peer(world: &World) -> Option<Command> {
+    let is_unused = |(id, node): &(u64, &Node)| {
+        node.is_up()
+            && node.peer().is_none()
+            && !world.joining().chain(members(world)).any(|taken| taken == *id)
+    };
+    let stores = world.present().stores();
+    let peer = world.nodes().find(is_unused).map_or(stores + 1, |(id, _)| id);
+    Some(Command::AddPeer { peer }).filter(|add| add.validate(stores).is_ok())
+}
+
 /// Asks the machine that has applied the latest membership change. In a recording, all peers count.
 fn stores_of_members(world: &World, is_wanted: fn(&metapb::Peer) -> bool) -> Vec<u64> {
     if world.recording().is_some() {
         return world.nodes().map(|(id, _)| id).collect();
     }
-    let regions = world.nodes().filter_map(|(_, node)| region_of(node));
+    let regions = world.nodes().filter_map(|(_, node)| Some((node, region_of(node)?)));
     // A new peer knows the epoch before its snapshot tells it the members.
-    let regions = regions.filter(|region| !region.peers.is_empty());
-    let latest = regions.max_by_key(|region| region.region_epoch.map(|epoch| epoch.conf_ver));
-    let members = latest.iter().flat_map(|region| &region.peers).filter(|it| is_wanted(it));
+    let regions = regions.filter(|(_, region)| !region.peers.is_empty());
+    // Lost data can fork the log. Then the later term decides, and not the longer history.
+    let latest = regions.max_by_key(|(node, region)| {
+        let term = world.has_lost_durable_data().then(|| term_at(node, marks(node).applied));
+        (term, region.region_epoch.map(|epoch| epoch.conf_ver))
+    });
+    let members = latest.iter().flat_map(|(_, region)| &region.peers).filter(|it| is_wanted(it));
     let mut stores: Vec<u64> = members.map(|member| member.store_id).collect();
     sorting::sort(&mut stores);
     stores
@@ -117,4 +134,31 @@ pub fn hearing(world: &World, store: u64) -> Vec<u64> {
 /// The numbers that are shown for the machines, in the order of their ids.
 pub fn peer_numbers(world: &World) -> Vec<PeerName> {
     world.nodes().map(|(id, _)| peer_name(world, id)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use raft_sim::{DiskFault, MemberChange, Op, Role, Scenario};
+
+    use super::*;
+
+    #[test]
+    fn after_lost_data_the_members_are_those_of_the_later_term() {
+        let mut world = World::new(&Scenario::new(1)).unwrap();
+        let mut play = |commands: &[Command]| {
+            for command in commands {
+                world.apply(command.clone()).unwrap();
+            }
+            world.run_until(world.now_us() + 1_000_000);
+            members(&world)
+        };
+        play(&[Command::Campaign { peer: 1 }]);
+        let changes = vec![MemberChange { store: 5, role: Role::Gone }];
+        assert_eq!(play(&[Command::request(Op::Members { changes })]), [1, 2, 3, 4]);
+        let wipe =
+            |peer| [Command::Disk { peer, fault: DiskFault::Wipe }, Command::Restart { peer }];
+        play(&[&[Command::isolate(1)], [2, 3, 4, 5].map(wipe).as_flattened()].concat());
+        play(&[Command::Campaign { peer: 2 }]);
+        assert_eq!(play(&[Command::Campaign { peer: 3 }]), [1, 2, 3, 4, 5]);
+    }
 }

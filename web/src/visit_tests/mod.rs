@@ -4,6 +4,7 @@ mod actions;
 mod cards;
 mod demos;
 mod inside;
+mod joins;
 mod oracle;
 mod outcomes;
 mod pacing;
@@ -25,7 +26,8 @@ use crate::i18n::Lang;
 use crate::model::narration::{Caption, Claim, Election, Log, Outlook};
 
 /// What the random visits must meet, so that the test cannot pass for lack of cases.
-const OUTCOMES: [&str; 27] = [
+const OUTCOMES: [&str; 28] = [
+    "Outlook::Join",
     "a lost election",
     "a vote refused for an older log",
     "a retry",

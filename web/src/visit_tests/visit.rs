@@ -3,7 +3,7 @@
 use raft_core::EntryId;
 use raft_sim::{
     Command, DiskFault, FilterAction, FlightFault, LinkFault, Links, MemberChange, MessageFilter,
-    MessageKind, Op, Role, Scenario, Settings, Span, World,
+    MessageKind, NewSettings, Op, Reads, Role, Scenario, Settings, Span, World,
 };
 
 use super::oracle::Panels;
@@ -14,6 +14,7 @@ use crate::model::first_run::{first_run, new_scenario};
 use crate::model::narration::{Caption, Narration, Scope};
 use crate::model::selection::Selection;
 use crate::model::simulation::Simulation;
+use crate::model::stores::next_peer;
 use crate::model::suggestions::Suggestion;
 use crate::model::way::Way;
 
@@ -195,7 +196,7 @@ impl Visit {
             self.pick(self.world().flights().map(|flight| flight.id).collect()).unwrap_or(0);
         let of_peer = actions::of_peer(self.world(), peer, Lang::En);
         let only = |group| of_peer.iter().filter(|it| it.group == group).cloned().collect();
-        let mut menu: Vec<AvailableAction> = match self.below(24) {
+        let mut menu: Vec<AvailableAction> = match self.below(27) {
             0..=2 => only(ActionGroup::Process),
             3 => only(ActionGroup::Links),
             4 => only(ActionGroup::Member),
@@ -209,10 +210,34 @@ impl Visit {
             }
             16..=18 => return self.typed_request(peer, other),
             19 | 20 => return vec![Command::HealAll],
+            24 => return vec![next_peer(self.world()).unwrap_or(Command::HealAll)],
+            25 | 26 => return vec![self.new_setting()],
             _ => return self.wide_gesture(peer),
         };
         menu.retain(|it| it.enabled && (self.breaks_disks || !it.outside_model));
         self.pick(menu).map_or(vec![Command::Campaign { peer }], |action| action.commands)
+    }
+
+    /// One row of *Settings*.
+    fn new_setting(&mut self) -> Command {
+        let (now, factor) = (self.world().present().settings, 1 + self.below(3));
+        let span = Span { min_us: 3_000 * factor.pow(3), max_us: 4_000 * factor.pow(3) };
+        let all = NewSettings {
+            election_tick: self.pick(vec![now.heartbeat_tick + 1, now.heartbeat_tick + 15, 60]),
+            heartbeat_tick: Some(1 + now.election_tick.min(60) / 5),
+            pre_vote: Some(!now.pre_vote),
+            check_quorum: Some(!now.check_quorum),
+            reads: self.pick(Reads::ALL.into()),
+            follower_reads: Some(!now.follower_reads),
+            latency: Some(span),
+            far_latency: Some(span),
+            sync: Some(Span { min_us: span.min_us / 4, max_us: span.max_us / 4 }),
+            log_gc_entries: Some(factor.pow(3)),
+        };
+        match self.pick(all.parts()).filter(|_| self.below(8) > 0) {
+            Some((_, new)) => Command::Configure(Box::new(new)),
+            None => Command::WriteEvery { every_us: 200_000 * (factor - 1) },
+        }
     }
 
     fn typed_request(&mut self, peer: u64, other: u64) -> Vec<Command> {

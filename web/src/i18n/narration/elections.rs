@@ -49,7 +49,11 @@ impl Lang {
     #[rustfmt::skip]
     pub(super) fn membership_claim(self, claim: &Membership) -> String {
         match claim {
-            Membership::Changed { removed, .. } if removed.is_empty() => say!(self, "The members have changed.", "成员已变更。"),
+            Membership::Changed { removed, learners, promoted, .. } if removed.is_empty() => match (&learners[..], &promoted[..]) {
+                ([peer], []) => say!(self, "Peer {peer} has joined as a learner.", "节点 {peer} 已作为学习者加入。"),
+                ([], [peer]) => say!(self, "Peer {peer} is promoted to a voter.", "节点 {peer} 被提升为投票者。"),
+                _ => say!(self, "The members have changed.", "成员已变更。"),
+            },
             Membership::Changed { removed, .. } => {
                 let (peers, are) = (capital(self.peers(removed)), by_number(removed, "is", "are"));
                 say!(self, "{peers} {are} removed from the cluster.", "{peers} 已被移出集群。")

@@ -6,7 +6,9 @@ use raft_sim::internal::Notation;
 use raft_sim::recording::Observation;
 use raft_sim::{HappeningKind, World};
 
-use super::{Client, Election, Fault, Log, Membership, Message, Narration, Network, Outlook};
+use super::{
+    Awaited, Client, Election, Fault, Log, Membership, Message, Narration, Network, Outlook,
+};
 use crate::model::stores::named_by_stores;
 
 /// What one sentence asserts. Peers are named by their stores, as in the picture.
@@ -75,13 +77,15 @@ impl Caption {
 
     /// The caption when nothing has happened lately.
     pub(super) fn of_state(world: &World) -> Self {
-        Self::new(Outlook::of_leadership(world)).because(Outlook::of_cluster(world))
+        let caption = Self::new(Outlook::of_leadership(world)).because(Outlook::of_join(world));
+        caption.because(Outlook::of_cluster(world))
     }
 
     /// Says that no majority is left, if that is so and no other sentence says it.
     pub(super) fn with_obstacle(mut self, world: &World) -> Self {
         let is_said = self.why.first().is_some_and(|why| match why {
             Claim::Outlook(Outlook::LeaderReaches { count, .. }) => !count.is_majority,
+            Claim::Outlook(Outlook::Join { awaits: Awaited::Majority { .. }, .. }) => true,
             Claim::Outlook(Outlook::NoMajority | Outlook::CandidateReaches { .. }) => true,
             _ => false,
         });
@@ -128,6 +132,8 @@ impl Caption {
             Claim::Log(Log::Waits { leader, .. } | Log::Appends { leader, .. }) => {
                 Outlook::of_leader(world, *leader)
             }
+            Claim::Fault(Fault::Changed(HappeningKind::Joining { .. }))
+            | Claim::Membership(Membership::Changed { .. }) => Outlook::of_stuck_join(world),
             Claim::Client(Client::Asks(ask)) => Outlook::of_request(world, ask.request),
             Claim::Client(Client::Retries { peer, .. }) => Outlook::of_lonely_leader(world, *peer),
             _ => None,

@@ -111,6 +111,10 @@ pub enum Membership {
     Changed {
         version: u64,
         removed: Vec<u64>,
+        /// The new members that are learners.
+        learners: Vec<u64>,
+        /// The learners that have become voters.
+        promoted: Vec<u64>,
     },
     /// `old` is empty outside a joint configuration.
     Voters {
@@ -440,9 +444,9 @@ pub enum Fault {
         fault: FlightFault,
     },
     ClocksJump(Vec<u64>),
-    /// The automatic client starts or stops.
+    /// The automatic client has a new pause between its writes. With 0, it stops.
     Writer {
-        is_on: bool,
+        every_us: u64,
     },
     /// Any other fault begins or ends.
     Changed(HappeningKind),

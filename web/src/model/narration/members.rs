@@ -1,5 +1,6 @@
 //! Claims about changes of members, and about a leader that hands over.
 
+use raft_core::proto::metapb::PeerRole;
 use raft_core::{Event, StateRole};
 use raft_sim::{EventKind, HappeningKind, Node, Op, World};
 
@@ -22,13 +23,16 @@ impl Membership {
 struct Configuration {
     version: u64,
     stores: Vec<u64>,
+    learners: Vec<u64>,
 }
 
 impl Configuration {
     fn of(node: &Node) -> Option<Self> {
         let region = node.peer()?.region();
         let stores = in_order(region.peers.iter().map(|peer| peer.store_id).collect());
-        Some(Self { version: region.region_epoch?.conf_ver, stores })
+        let learners = region.peers.iter().filter(|peer| peer.role() == PeerRole::Learner);
+        let learners = in_order(learners.map(|peer| peer.store_id).collect());
+        Some(Self { version: region.region_epoch?.conf_ver, stores, learners })
     }
 
     fn latest(world: &World) -> Self {
@@ -81,14 +85,27 @@ impl Members {
     fn change(&mut self, world: &World, peer: u64) -> Option<Caption> {
         let node = world.node(peer)?;
         let now = Configuration::of(node).filter(|now| now.version > self.told.version)?;
-        let mut removed = std::mem::replace(&mut self.told, now).stores;
-        removed.retain(|store| !self.told.stores.contains(store));
+        let (before, now) = (std::mem::replace(&mut self.told, now), &self.told);
+        let without = |all: &[u64], some: &[u64]| -> Vec<u64> {
+            all.iter().copied().filter(|store| !some.contains(store)).collect()
+        };
+        let removed = without(&before.stores, &now.stores);
+        let voters_of = |it: &Configuration| without(&it.stores, &it.learners);
+        let only_learners_differ =
+            voters_of(&before) == voters_of(now) && before.learners != now.learners;
+        let changed = Membership::Changed {
+            version: now.version,
+            learners: without(&now.learners, &before.stores),
+            promoted: without(&without(&before.learners, &now.learners), &removed),
+            removed,
+        };
         let members = node.peer()?.raft().tracker().conf_state();
         let [voters, old, learners] = [members.voters, members.voters_outgoing, members.learners]
             .map(|ids| stores(world, &ids));
         let learners = (!learners.is_empty()).then_some(Membership::Learners { peer, learners });
-        let caption = Caption::new(Membership::Changed { version: self.told.version, removed });
-        Some(caption.because([Membership::Voters { peer, voters, old }]).because(learners))
+        let tells_voters = !only_learners_differ || learners.is_none();
+        let voters = tells_voters.then_some(Membership::Voters { peer, voters, old });
+        Some(Caption::new(changed).because(voters).because(learners))
     }
 }
 

@@ -53,7 +53,7 @@ pub use self::claims::{
 pub use self::headline::Scope;
 pub use self::importance::Importance;
 pub use self::outcomes::{Gesture, Outcome, OutcomeList, OutcomeRow};
-pub use self::outlook::{Outlook, Reception, has_timeouts};
+pub use self::outlook::{Awaited, Outlook, Reception, has_timeouts};
 pub use self::own_write::{Fate, OwnWrite};
 pub use self::quorums::Quorum;
 pub use self::reach::Count;

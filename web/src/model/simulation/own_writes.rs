@@ -55,17 +55,6 @@ impl Simulation {
             .count()
     }
 
-    /// Call this if this new run replays the shown branch of `earlier`, and takes its place.
-    pub(crate) fn take_over_writes(&mut self, earlier: &mut Self) {
-        let (shown, branch) = (earlier.timeline.branch().id(), self.kept_branch);
-        for write in std::mem::take(&mut earlier.own_writes) {
-            match earlier.is_in_branch(write, shown) {
-                true => self.own_writes.push(OwnWrite { branch, event: 0, ..write }),
-                false => earlier.own_writes.push(write),
-            }
-        }
-    }
-
     /// Returns true if the write is part of the history of the branch `id`.
     fn is_in_branch(&self, write: OwnWrite, mut id: u64) -> bool {
         let mut last_event = u64::MAX;
@@ -120,9 +109,5 @@ mod tests {
         simulation.stop_saving();
         put(&mut simulation);
         assert_eq!(simulation.unsaved_writes(), 3);
-
-        let mut replay = run();
-        replay.take_over_writes(&mut simulation);
-        assert_eq!([replay.unsaved_writes(), simulation.unsaved_writes()], [1, 2]);
     }
 }

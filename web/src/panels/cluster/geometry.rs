@@ -3,6 +3,8 @@
 
 use std::f64::consts::TAU;
 
+use super::model::LABELLED;
+
 /// A position in the cluster picture.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Point {
@@ -71,7 +73,7 @@ impl Layout {
 
     fn fitted((width, height): (f64, f64), count: usize, has_labels: bool) -> Self {
         let small = width < 480.0 || height < 330.0;
-        let (many, is_low) = (count > 5, height < 220.0);
+        let (many, is_low) = (count > LABELLED, height < 220.0);
         let least = match (small, count) {
             (true, 8..) => 20.0,
             (true, _) if is_low => 20.0,
@@ -118,6 +120,19 @@ impl Layout {
             _ => layout.on_ring(angle(id - 1, count), 0.0),
         });
         layout
+    }
+
+    /// This layout, `share` of the time after it began to take the place of `earlier`.
+    pub(super) fn coming_from(self, earlier: &Self, share: f64) -> Self {
+        let eased = share * share * (3.0 - 2.0 * share);
+        let between = |from: f64, to: f64| from + (to - from) * eased;
+        Self {
+            radius: between(earlier.radius, self.radius),
+            ring: (between(earlier.ring.0, self.ring.0), between(earlier.ring.1, self.ring.1)),
+            centre: earlier.centre.towards(self.centre, eased),
+            places: std::array::from_fn(|id| earlier.places[id].towards(self.places[id], eased)),
+            ..self
+        }
     }
 
     /// The angle of a peer as seen from the middle. The first peer is at the top.

@@ -4,7 +4,7 @@
 use yew::prelude::*;
 
 use super::geometry::{Layout, Point, tenths, text_width};
-use super::model::{DiskTrouble, LABELLED, PeerStatus, PeerView, Trouble};
+use super::model::{DiskTrouble, LABELLED, Member, PeerStatus, PeerView, Trouble};
 use super::peer::has_votes_below;
 use crate::i18n::{Lang, capital};
 use crate::model::peer_label::peer_label;
@@ -43,15 +43,21 @@ impl Label {
     }
 }
 
-/// A label without room is left out. The peer itself and its panel tell the same.
 pub(super) fn labels(peers: &[PeerView], layout: &Layout, lang: Lang) -> Html {
+    html! { <g aria-hidden="true">{ for fitting(peers, layout, lang).into_iter().map(text) }</g> }
+}
+
+/// A label without room is left out. The peer itself and its panel tell the same.
+fn fitting(peers: &[PeerView], layout: &Layout, lang: Lang) -> Vec<Label> {
     let mut drawn: Vec<Label> = Vec::new();
-    for label in peers.iter().flat_map(|peer| labels_of(peer, layout, lang)) {
+    let all = peers.iter().flat_map(|peer| labels_of(peer, layout, lang));
+    let (strong, others): (Vec<_>, Vec<_>) = all.partition(|label| label.class == "strong");
+    for label in strong.into_iter().chain(others) {
         if !label.touches_peer(layout) && !drawn.iter().any(|other| label.touches(other)) {
             drawn.push(label);
         }
     }
-    html! { <g aria-hidden="true">{ for drawn.into_iter().map(text) }</g> }
+    drawn
 }
 
 fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
@@ -60,11 +66,12 @@ fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
     let Layout { small, radius, count, .. } = *layout;
     let (word, strong) = word(peer, lang);
     let store = store(peer, lang);
-    // The topmost peer has its labels on the right. The other peers have them below.
+    // The topmost peer has its labels on the right, and the other peers away from their links.
     let top = down < -0.85 && (small || count < 8);
+    let is_above = !top && down < -0.4 && count <= LABELLED;
     let at = layout.place(peer.id);
     let votes_below = peer.campaigns() && has_votes_below(layout, peer.id);
-    if votes_below && (small || count > 5) {
+    if votes_below && (small || count > LABELLED) {
         // The candidate's votes are drawn below it and leave no space for a label.
         return Vec::new();
     }
@@ -79,18 +86,26 @@ fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
                 let last_x = 2.0 * layout.centre.x - text_width(&text);
                 Point { x: last_x.min(at.x + radius + 13.0), y: at.y - radius * 0.62 }
             }
-            false => Point { x: inside(at.x, &text, layout), y: at.y + radius + 21.0 },
+            false => {
+                let crown = if peer.leads() || peer.campaigns() { 16.0 } else { 0.0 };
+                let y = if is_above { -radius - 10.0 - crown } else { radius + 21.0 };
+                Point { x: inside(at.x, &text, layout), y: at.y + y }
+            }
         };
         return vec![Label { at: place, is_start: top, text, class }];
     }
-    if count > 5 && !strong {
+    if count > LABELLED && !strong {
         return Vec::new();
     }
     let shift = if aside.abs() > 0.8 { 14.0 * aside.signum() } else { 0.0 };
     let place = match top {
         true => Point { x: at.x + radius + 20.0, y: at.y - 2.0 },
+        false if is_above => Point {
+            x: inside(at.x + 64.0 * aside.signum(), &store, layout),
+            y: at.y - radius - 32.0,
+        },
         false => {
-            let below = if count > 5 { 24.0 } else { 28.0 };
+            let below = if count > LABELLED { 24.0 } else { 28.0 };
             let votes = if votes_below { 16.0 } else { 0.0 };
             Point { x: at.x + shift, y: at.y + radius + below + votes }
         }
@@ -98,7 +113,8 @@ fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
     let under = Point { y: place.y + 17.0, ..place };
     let class = if strong { "strong" } else { "" };
     let mut labels = vec![Label { at: place, is_start: top, text: word, class }];
-    if count <= LABELLED && !votes_below {
+    let has_votes_here = votes_below || is_above && peer.campaigns();
+    if count <= LABELLED && !has_votes_here {
         labels.push(Label { at: under, is_start: top, text: store, class: "code" });
     }
     labels
@@ -127,7 +143,8 @@ fn word(peer: &PeerView, lang: Lang) -> (String, bool) {
     if let Some(trouble) = trouble {
         return (trouble_word(trouble, lang).into(), true);
     }
-    let strong = peer.power != PeerStatus::Up || peer.leads() || peer.campaigns();
+    let is_new = matches!(peer.member, Member::Learner | Member::Joining);
+    let strong = peer.power != PeerStatus::Up || peer.leads() || peer.campaigns() || is_new;
     if let Some(vote) =
         peer.vote.filter(|vote| !strong && peer.leader == 0 && *vote != peer.number.number)
     {
@@ -153,5 +170,36 @@ fn store(peer: &PeerView, lang: Lang) -> String {
     match peer.store.is_last_write {
         true => lang.last_write(&peer.store.text),
         false => peer.store.text.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raft_sim::{Scenario, World};
+
+    use super::*;
+    use crate::model::first_run::first_run;
+    use crate::panels::cluster::StageView;
+
+    #[test]
+    fn up_to_seven_peers_keep_their_roles_and_keys_inside_the_picture() {
+        for (peers, seed) in (5..=7).flat_map(|peers| (0..8).map(move |seed| (peers, seed))) {
+            let mut world = World::new(&Scenario { peers, seed, ..first_run() }).unwrap();
+            world.run_until(6_000_000);
+            let view = StageView::of(&world);
+            for (room, each) in [((556.0, 487.0), 2), ((850.0, 800.0), 2), ((375.0, 283.0), 1)] {
+                let labels = fitting(&view.peers, &Layout::new(room, view.peers.len()), Lang::En);
+                assert_eq!(
+                    labels.len(),
+                    each * view.peers.len(),
+                    "{peers} peers, seed {seed}, {room:?}"
+                );
+                for [from, to] in labels.iter().map(Label::corners) {
+                    let is_inside =
+                        from.x >= 0.0 && from.y >= 0.0 && to.x <= room.0 && to.y <= room.1;
+                    assert!(is_inside, "{peers} peers, seed {seed}, {room:?}: {from:?} {to:?}");
+                }
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@
 mod animation;
 mod crowd;
 mod geometry;
+mod glide;
 mod labels;
 mod legend;
 mod message_icon;
@@ -25,6 +26,7 @@ use yew::prelude::*;
 pub(crate) use self::legend::Legend;
 
 use self::geometry::Layout;
+use self::glide::use_glide;
 use self::model::FlightView;
 pub(crate) use self::model::{ClientMessageView, PeerStatus, PeerView, StageView};
 #[cfg(all(test, target_arch = "wasm32"))]
@@ -41,6 +43,9 @@ use crate::model::stored_keys::StoredKeys;
 use crate::model::violations::violation_peers;
 use crate::ui::{PanelProps, Selection, ShownMessages, UiAction, use_view};
 use crate::widgets::canvas::use_element_size;
+
+/// With more peers, a phone gives the ring more height.
+const FEW_PEERS: usize = 5;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct ClusterProps {
@@ -207,6 +212,7 @@ fn Picture(props: &PictureProps) -> Html {
         size.units(),
         view.peers.len(),
     );
+    let layout = use_glide(layout, panel.session.run_id(), *reduced_motion);
     let is_fixed = view.is_recorded && !panel.session.is_live();
     let has_client = !is_fixed && lesson.is_none_or(|lesson| lesson.has_client);
     let places = (*use_memo((), |()| MessagePlaces::default())).clone();
@@ -240,7 +246,7 @@ fn Picture(props: &PictureProps) -> Html {
         if lesson.is_some_and(|lesson| lesson.click_opens_menu) { context.clone() } else { click };
     html! {
         <div
-            class={classes!("ring", (view.peers.len() > model::LABELLED).then_some("many-peers"))} ref={frame} role="group" aria-label={lang.stage_label()}
+            class={classes!("ring", (view.peers.len() > FEW_PEERS).then_some("many-peers"))} ref={frame} role="group" aria-label={lang.stage_label()}
             onpointermove={over} onpointerleave={animation.out} onpointerdown={down}
             onpointerup={up} onpointercancel={cancel} ontouchend={lifted} onclick={click}
             oncontextmenu={context} onkeydown={key}

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::geometry::{CLIENT, Layout, Point, tenths};
 use super::labels::labels;
-use super::model::{Cut, Link, PeerView};
+use super::model::{Cut, LABELLED, Link, PeerView};
 use crate::i18n::Lang;
 use crate::model::ptr_eq::PtrEq;
 use crate::widgets::icon::Icon;
@@ -32,9 +32,9 @@ pub(super) fn Network(props: &NetworkProps) -> Html {
     let is_busy = |id| peers.iter().any(|peer| peer.id == id && (peer.leads() || peer.campaigns()));
     let first_cut = links.iter().find(|link| link.is_off());
     let subject = first_cut.map(|link| format!("link {} {}", link.a, link.b));
-    // With more than five peers, draw only faulty links and the links of leaders and candidates.
+    // In a crowded ring, draw only faulty links and the links of leaders and candidates.
     let is_drawn = |link: &&Link| {
-        layout.count <= 5 || is_busy(link.a) || is_busy(link.b) || link != &&healthy(link)
+        layout.count <= LABELLED || is_busy(link.a) || is_busy(link.b) || link != &&healthy(link)
     };
     let client = layout.place(CLIENT);
     let (across, high) = layout.ring;

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::geometry::{CLIENT, Layout, Point, tenths};
 use super::message_icon::CROWN;
-use super::model::{Member, PeerStatus, PeerView, Trouble};
+use super::model::{LABELLED, Member, PeerStatus, PeerView, Trouble};
 use crate::i18n::Lang;
 use crate::model::peer_label::peer_label;
 use crate::model::ptr_eq::PtrEq;
@@ -261,7 +261,7 @@ pub(super) fn Client(props: &ClientProps) -> Html {
                 if *selected { { rect("chosen", 7.0, "15") } }
                 { rect("body", 0.0, "9") }
                 <path d="M-7-4l4 4-4 4M1 5h7" transform={format!("scale({scale})")} />
-                if !layout.small && layout.count <= 5 {
+                if !layout.small && layout.count <= LABELLED {
                     <text class="label" y={tenths(half * 0.8 + if *selected { 22.0 } else { 16.0 })}>{ lang.client() }</text>
                 }
             </g>

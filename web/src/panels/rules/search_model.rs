@@ -58,7 +58,7 @@ impl FaultKind {
             Self::Clocks => vec![Campaigns, Drift, Jumps, Freezes],
             Self::Disks => vec![SlowDisks, FullDisks, DiskErrors, Damage],
             Self::Clients => vec![ClientLoss, ClientCopies, Storms],
-            Self::Members => vec![Members, Transfers],
+            Self::Members => vec![Members, Transfers, Joins, Settings],
         }
     }
 

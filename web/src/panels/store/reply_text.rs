@@ -1,6 +1,6 @@
 //! The state of a request, and the words for it and its reply.
 
-use raft_sim::{Op, Outcome, Reply, Request};
+use raft_sim::{OPERATOR, Op, Outcome, Reply, Request};
 
 use crate::i18n::Lang;
 use crate::model::console::line_of;
@@ -86,6 +86,8 @@ pub(super) fn whole_reply(reply: &Reply, lang: Lang) -> String {
 pub(super) fn client_name(request: &Request, lang: Lang) -> String {
     if request.is_regular() {
         lang.regular_client().into()
+    } else if request.client == OPERATOR {
+        lang.operator().into()
     } else if request.client == SECOND_CLIENT {
         lang.second_client().into()
     } else {

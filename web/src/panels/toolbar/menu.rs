@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::i18n::Lang;
 use crate::platform::theme::Theme;
 use crate::ui::shortcuts::{ShortcutAction, key_label};
-use crate::ui::{Dialog, PanelProps, ShownMessages, UiAction};
+use crate::ui::{Dialog, PanelProps, ShownMessages, Tool, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::popup_menu::{entry, popup_menu};
 use crate::widgets::segments::Segments;
@@ -113,6 +113,7 @@ fn all(props: &MenuProps, show: &impl Fn(Page) -> Callback<MouseEvent>) -> Html 
             if props.shows_recording {
                 { entry(Icon::Close, lang.close_recording(), does(UiAction::ReturnToOwnRun), Html::default()) }
             } else if !props.in_puzzle {
+                { entry(Icon::Fields, lang.tool_settings(), does(UiAction::Show(Tool::Settings)), Html::default()) }
                 { entry(Icon::Compare, lang.compare_with(), opens(Dialog::Compare), Html::default()) }
             }
             <hr />

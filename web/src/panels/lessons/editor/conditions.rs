@@ -25,7 +25,7 @@ pub(super) fn conditions(at: usize, step: &Step, form: &LessonForm) -> Html {
     let selected = form.panel.selected.as_ref();
     let kinds =
         form.panel.session.read(|simulation| check_form::kinds(selected, simulation)).into();
-    let stores = form.draft.run_of(at).stores();
+    let stores = form.draft.run_of(at).at_end().stores();
     let conditions = Conditions { step: at, form, kinds, stores };
     let Some(check) = &step.check else { return conditions.menu(None, &[]) };
     let add = {

@@ -8,7 +8,7 @@ use crate::lessons::inside::InsideStep;
 
 pub(super) fn inside_form(at: usize, has_reveal: bool, form: &LessonForm) -> Html {
     let (lang, inside) = (form.lang(), form.draft.inside().get(at));
-    let peers = form.draft.run_of(at).store_ids().map(|id| lang.peer_number(id));
+    let peers = form.draft.run_of(at).at_end().store_ids().map(|id| lang.peer_number(id));
     let peers: Vec<_> = [lang.inside_of_nobody().into()].into_iter().chain(peers).collect();
     let choose_peer = form.edit(move |draft, peer: usize| {
         let phases = inside.map(|step| step.phases).unwrap_or_default();
