@@ -14,6 +14,8 @@ pub(super) struct ExecutedCommand {
     pub(super) timed: Arc<TimedCommand>,
     /// The events of the gesture that the command is part of.
     pub(super) gesture: RangeInclusive<u64>,
+    /// True for a fault that no person has chosen.
+    pub(super) is_random_fault: bool,
 }
 
 /// One branch of a timeline. It shares its past with its parent.

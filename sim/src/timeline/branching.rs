@@ -100,7 +100,8 @@ impl Timeline {
         let timed = TimedCommand { at_us: now_us, command };
         let event = self.world.events_handled() + 1;
         if self.world.violation().is_none() {
-            let done = ExecutedCommand { event, timed: Arc::new(timed), gesture: event..=event };
+            let (timed, gesture) = (Arc::new(timed), event..=event);
+            let done = ExecutedCommand { event, timed, gesture, is_random_fault: false };
             self.branch_mut().done.push(done);
             while self.advance(now_us) {}
         }

@@ -20,6 +20,7 @@
 //! | `phases.rs` | the world between two phases of a `Ready` |
 //! | `tape.rs`, `records.rs`, `tape_writer.rs`, `chunked_list.rs` | the event log for drawing |
 //! | `workload.rs` | clients that send requests to a timeline |
+//! | `random_faults/` | faults that are injected and undone one after the other |
 //! | `comparison/` | a second run with one setting changed |
 //!
 //! With [`Timeline::keep_journal`], durable writes of live progress can be copied to real storage.
@@ -34,6 +35,7 @@ pub mod comparison;
 pub(crate) mod gesture;
 pub(crate) mod phases;
 mod previous;
+pub mod random_faults;
 mod records;
 pub(crate) mod reported;
 mod tape;

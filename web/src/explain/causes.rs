@@ -2,7 +2,7 @@
 
 use raft_core::Event;
 use raft_core::eraftpb::MessageType;
-use raft_sim::timeline::Timeline;
+use raft_sim::timeline::{Timeline, random_faults};
 use raft_sim::{Happening, HappeningKind, MessageInFlight, World};
 
 use super::reasoning::recent_event;
@@ -27,7 +27,8 @@ pub(super) fn causes(timeline: &Timeline, happening: &Happening, lang: Lang) -> 
     let mut chain: Vec<Cause> = Vec::new();
     let own = lang.cause(&happening.what, false);
     let mut add = |cause: &Happening| {
-        let by_user = timeline.branch().commands().any(|(event, _)| event == cause.event);
+        let by_user = timeline.branch().commands().any(|(event, _)| event == cause.event)
+            && !random_faults::is_injected_in(timeline, cause.event);
         let recorded = world.recording().map(|_| lang.happening_in(world, &cause.what));
         let Some(text) = recorded.or_else(|| lang.cause(&cause.what, by_user)) else { return };
         let is_repeated = chain.last().map_or(own.as_ref(), |last| Some(&last.text)) == Some(&text);

@@ -171,6 +171,14 @@ impl Lang {
                 say!(self, "Let a client write", "让客户端持续写入"),
                 say!(self, &"One key after the other.", &"一个键接一个键。"),
             ),
+            Suggestion::StartRandomFaults => (
+                say!(self, "Random faults", "随机故障"),
+                say!(self, &"Does it recover each time?", &"每次都能恢复吗？"),
+            ),
+            Suggestion::StopRandomFaults => (
+                say!(self, "Stop the faults", "停止故障"),
+                say!(self, &"The last one is undone.", &"最后一个故障会被撤销。"),
+            ),
             Suggestion::CrashThree(_) => (
                 say!(self, "Crash three peers", "让三个节点崩溃"),
                 say!(self, &"Can two still elect a leader?", &"剩下两个还能选出领导者吗？"),

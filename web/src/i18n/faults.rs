@@ -37,6 +37,14 @@ texts! {
     messages_left(count: u32) { "messages left: {count}" "剩 {count} 条消息" }
     holds_now(count: usize) { "holds {count}" "扣着 {count} 条" }
 
+    random_faults_phrase { "Inject a random fault {interval}" "{interval}随机注入一个故障" }
+    random_faults_interval { "Time between random faults" "随机故障的间隔" }
+    start_random_faults { "Start random faults" "开始随机故障" }
+    stop_random_faults { "Stop random faults" "停止随机故障" }
+    random_faults_so_far(count: usize) { "{count} so far" "已注入 {count} 个" }
+    random_faults_limit(count: usize) { "{count} is the limit of a run" "已达到每次运行 {count} 个的上限" }
+    since_random_fault { "Since the last fault or repair" "上一次故障或修复之后" }
+
     group_links { "Links" "链路" }
     row_to_column { "row to column" "从行到列" }
     matrix_label { "Links: from the row's peer to the column's" "链路：从行节点到列节点" }
@@ -78,6 +86,12 @@ impl Lang {
     pub(crate) fn each_time(self, us: u64) -> String {
         let time = self.time(us);
         say!(self, "every {time}", "每{time}一次")
+    }
+
+    /// As [`each_time`](Self::each_time), for a sentence that says what happens so often.
+    pub(crate) fn every(self, us: u64) -> String {
+        let time = self.time(us);
+        say!(self, "every {time}", "每{time}")
     }
 
     pub(crate) fn since_time(self, us: u64) -> String {

@@ -108,7 +108,7 @@ impl Session {
             _ => {}
         }
         if ticks {
-            simulation.send_due_requests();
+            simulation.apply_due_commands();
         }
         Ok(())
     }

@@ -50,8 +50,9 @@ impl Visitor {
                     Suggestion::Lesson(_) | Suggestion::Reload | Suggestion::AwaitLeader
                 )
             };
-            clicks
-                .extend(Suggestion::offered(now, false).into_iter().filter(stays).map(Click::Card));
+            let mut cards = Suggestion::offered(now, false);
+            Suggestion::offer_random_faults(&mut cards, now);
+            clicks.extend(cards.into_iter().filter(stays).map(Click::Card));
             let rows = now.outcomes().rows;
             let has_write =
                 rows.first().is_some_and(|row| matches!(row.outcome, Outcome::Write(_)));
@@ -65,6 +66,10 @@ impl Visitor {
         let peer = inside.unwrap_or(0);
         match &click {
             Click::Card(Suggestion::LookInside) => *inside = now.world().leader().or(Some(1)),
+            Click::Card(Suggestion::StartRandomFaults) => {
+                now.start_random_faults(1_000_000).unwrap()
+            }
+            Click::Card(Suggestion::StopRandomFaults) => now.stop_random_faults(),
             Click::Card(card) => now.apply_own(&card.commands(now.world())).unwrap(),
             Click::PlayOrPause => now.set_running(!now.is_running()),
             Click::OwnWrite => {
@@ -141,7 +146,7 @@ impl Visitor {
             next.viewer.frame();
             if next.viewer.simulation.is_running() {
                 let until_us = next.viewer.simulation.world().now_us() + wait_us;
-                next.viewer.simulation.timeline_mut().run_until(until_us, || true);
+                next.viewer.simulation.run_until(until_us, || true);
                 next.viewer.frame();
                 next.check();
             }

@@ -25,10 +25,12 @@ use crate::i18n::Lang;
 use crate::model::narration::{Caption, Claim, Election, Log, Outlook};
 
 /// What the random visits must meet, so that the test cannot pass for lack of cases.
-const OUTCOMES: [&str; 27] = [
+const OUTCOMES: [&str; 29] = [
     "a lost election",
     "a vote refused for an older log",
     "a retry",
+    "several random faults",
+    "Election::HeartbeatsWaited",
     "a late AppendEntries that changes nothing",
     "a timeout shorter than a round trip",
     "a removed leader",
@@ -65,6 +67,9 @@ fn check_visits(seeds: std::ops::Range<u64>) -> BTreeMap<String, u64> {
             let scenario = visit.simulation.timeline().scenario();
             let mut oracle = Oracle::of(&scenario, &visit.captions, &visit.ways, &visit.panels);
             oracle.faults.append(&mut visit.faults);
+            oracle
+                .counts
+                .extend((visit.random_faults > 2).then(|| ("several random faults".into(), 1)));
             // A failed assertion has printed its message. The other visits still run.
             let inside =
                 catch_unwind(AssertUnwindSafe(|| inside::look_inside(&mut visit.simulation)));
@@ -92,7 +97,7 @@ fn check_visits(seeds: std::ops::Range<u64>) -> BTreeMap<String, u64> {
 
 #[test]
 fn the_captions_of_two_random_visits_are_true() {
-    assert!(!check_visits(0..2).is_empty());
+    assert!(check_visits(0..2).contains_key("several random faults"));
 }
 
 /// `VISITS` sets the number of visits, and `FIRST_VISIT` the first seed.

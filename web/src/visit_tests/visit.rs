@@ -1,6 +1,7 @@
 //! A visitor who pokes at random: with the page's own menus, its cards, and its player.
 
 use raft_core::EntryId;
+use raft_sim::timeline::random_faults;
 use raft_sim::{
     Command, DiskFault, FilterAction, FlightFault, LinkFault, Links, MemberChange, MessageFilter,
     MessageKind, Op, Role, Scenario, Settings, Span, World,
@@ -33,6 +34,8 @@ pub(super) struct Visit {
     entries: Vec<EntryId>,
     /// Set for a visitor who works with their own keys, and looks at the table instead of the captions.
     pub(super) table: Option<OpenTable>,
+    /// The number of random faults on the branch, when they were last stopped.
+    pub(super) random_faults: usize,
     random: u64,
     /// After a wiped disk nothing is called safe, so most visitors leave that alone.
     breaks_disks: bool,
@@ -53,6 +56,7 @@ impl Visit {
             panels: Vec::new(),
             faults: Vec::new(),
             entries: Vec::new(),
+            random_faults: 0,
             random: seed,
             breaks_disks: seed.is_multiple_of(5),
         }
@@ -63,7 +67,8 @@ impl Visit {
         let mut visit = Self { table, ..Self::to(simulation, seed) };
         visit.look(false);
         visit.play(12);
-        for _ in 0..GESTURES {
+        for number in 0..GESTURES {
+            visit.switch_random_faults(seed, number);
             let commands = visit.gesture();
             if visit.simulation.apply_own(&commands).is_err() {
                 break;
@@ -73,6 +78,21 @@ impl Visit {
             visit.pass_time();
         }
         visit
+    }
+
+    /// Every third visitor lets random faults run beside a third of their gestures. This draws no
+    /// random number, so that it changes nothing for the other visitors.
+    fn switch_random_faults(&mut self, seed: u64, gesture: u64) {
+        match (seed % 3, gesture % 15) {
+            // A run that has stopped at a violation refuses, as it does the next gesture.
+            (1, 3) => drop(self.simulation.start_random_faults(1_000_000)),
+            (1, 8) => {
+                self.simulation.stop_random_faults();
+                self.random_faults = random_faults::count(self.simulation.timeline());
+            }
+            _ => return,
+        }
+        self.look(false);
     }
 
     pub(super) fn below(&mut self, bound: u64) -> u64 {
@@ -148,7 +168,7 @@ impl Visit {
     fn play(&mut self, frames: u64) {
         for _ in 0..frames {
             let until_us = self.world().now_us() + self.below(150_000);
-            self.simulation.timeline_mut().run_until(until_us, || true);
+            self.simulation.run_until(until_us, || true);
             self.look(true);
         }
     }

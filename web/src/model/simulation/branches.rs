@@ -28,7 +28,7 @@ impl Simulation {
     pub fn keep_branch(&mut self) {
         if self.is_on_side_branch() {
             self.kept_branch = self.timeline.branch().id();
-            self.kept_workloads = None;
+            self.kept_generators = None;
             self.saved_from = u64::MAX;
             self.saves = RequestSaves::of(self.timeline.head_world());
         }
@@ -95,13 +95,14 @@ impl Simulation {
         Ok(requests)
     }
 
-    /// Sets the workloads of the kept branch aside while a side branch is shown. One that starts
-    /// there must not go on to write to the kept branch.
+    /// Sets the workloads and random faults of the kept branch aside while a side branch is shown.
+    /// What starts there must not go on in the kept branch.
     pub(super) fn follow_branch(&mut self) {
         if self.is_on_side_branch() {
-            self.kept_workloads.get_or_insert_with(|| self.workloads.clone());
-        } else if let Some(workloads) = self.kept_workloads.take() {
-            self.workloads = workloads;
+            let copy = || (self.workloads.clone(), self.random_faults);
+            self.kept_generators.get_or_insert_with(copy);
+        } else if let Some(kept) = self.kept_generators.take() {
+            (self.workloads, self.random_faults) = kept;
         }
     }
 
@@ -118,6 +119,7 @@ pub fn last_request_of(world: &World, client: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use raft_sim::timeline::random_faults;
     use raft_sim::timeline::workload::WorkloadSettings;
     use raft_sim::{Outcome, Reply, Scenario};
 
@@ -166,6 +168,30 @@ mod tests {
         assert_eq!(simulation.world().digest(), digest);
         assert_eq!(simulation.workloads().iter().count(), 0);
         assert_eq!(simulation.timeline.branches().len(), 2);
+    }
+
+    #[test]
+    fn random_faults_of_a_side_branch_leave_the_kept_branch_alone() {
+        let mut simulation = in_the_past();
+        simulation.start_random_faults(1_000_000).unwrap();
+        assert_eq!(random_faults::count(simulation.timeline()), 1);
+        simulation.return_to_kept_branch();
+        assert_eq!(simulation.next_command_us(), None);
+    }
+
+    #[test]
+    fn random_faults_that_are_stopped_in_the_past_stay_stopped_after_a_return() {
+        let mut simulation = Simulation::new(&Scenario::new(1), false).unwrap();
+        simulation.start_random_faults(1_000_000).unwrap();
+        simulation.run_until(2_200_000, || true);
+        assert_eq!(random_faults::count(simulation.timeline()), 3);
+        simulation.timeline.go_to_time(1_200_000);
+        simulation.stop_random_faults();
+        simulation.take_writes();
+        assert!(simulation.is_on_side_branch());
+        simulation.return_to_kept_branch();
+        assert_eq!(simulation.next_command_us(), None);
+        assert_eq!(simulation.timeline.branch().commands().count(), 6);
     }
 
     #[test]

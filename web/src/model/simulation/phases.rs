@@ -15,8 +15,8 @@ use crate::model::ptr_eq::PtrEq;
 
 /// How far ahead a step looks for the next `Ready`.
 const SEARCH_US: u64 = 10_000_000;
-/// How many requests of workloads a step sends on its way.
-const REQUESTS_MAX: usize = 200;
+/// How many commands of workloads and random faults a step applies on its way.
+const COMMANDS_MAX: usize = 200;
 /// How many `Ready`s that save nothing a step passes over.
 const READYS_MAX: usize = 20;
 
@@ -141,18 +141,19 @@ impl Simulation {
         None
     }
 
-    /// A copy of the world knows nothing of the workloads, so it never looks past their next request.
+    /// A copy of the world knows nothing of workloads and random faults, so it never looks past
+    /// their next command.
     fn find(&mut self, peer: u64, position: Position) -> Option<AtPosition> {
         let end_us = self.world().now_us() + SEARCH_US;
-        for _ in 0..REQUESTS_MAX {
-            let request_us = self.workloads.next_us().map(|us| us.max(self.timeline.head().at_us));
-            let until_us = request_us.map_or(end_us, |us| us.min(end_us));
+        for _ in 0..COMMANDS_MAX {
+            let command_us = self.next_command_us().map(|us| us.max(self.timeline.head().at_us));
+            let until_us = command_us.map_or(end_us, |us| us.min(end_us));
             let found = world_at_position(&self.timeline, peer, position, until_us);
             if found.is_some() || until_us == end_us {
                 return found;
             }
             self.timeline.run_until(until_us, || true);
-            self.send_due_requests();
+            self.apply_due_commands();
         }
         None
     }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::model::entry_text::LABEL;
 use crate::model::fitted_text::fitted_pair;
-use crate::model::narration::{Operation, Outcome, OutcomeRow};
+use crate::model::narration::{Gesture, Operation, Outcome, OutcomeRow};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
@@ -23,7 +23,8 @@ pub(super) fn outcomes(panel: &PanelProps, is_brief: bool) -> Html {
         }
         let here = simulation.is_at_outcome().then(|| simulation.timeline().moment());
         let rows = list.rows.iter().take(if is_brief { 1 } else { usize::MAX });
-        let title = panel.lang.since_gesture(list.gesture);
+        let is_random = simulation.random_faults_every_us().is_some() && list.gesture != Gesture::Request;
+        let title = if is_random { panel.lang.since_random_fault() } else { panel.lang.since_gesture(list.gesture) };
         html! {
             <div class={classes!("outcomes", is_brief.then_some("brief"))}>
                 <h2 hidden={is_brief}>{ title }</h2>

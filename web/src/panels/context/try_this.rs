@@ -1,6 +1,7 @@
 //! Suggests actions that the user can try, and lists what the last one has led to. While time
 //! is paused, both make room for the list of the next events.
 
+use raft_sim::timeline::random_faults::EVERY_US;
 use raft_sim::{Command, Op, World};
 use yew::prelude::*;
 
@@ -22,7 +23,10 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
     let view = use_view(|| {
         panel.session.read(|simulation| {
             let world = simulation.world();
-            let offered = Suggestion::offered(simulation, panel.session.comes_from_story());
+            let mut offered = Suggestion::offered(simulation, panel.session.comes_from_story());
+            if panel.session.simulates_plain_run() {
+                Suggestion::offer_random_faults(&mut offered, simulation);
+            }
             let suggestions: Vec<_> =
                 offered.into_iter().map(|each| (term(world, &each), each)).collect();
             (suggestions, simulation.is_in_the_past(), next_text(world))
@@ -68,6 +72,7 @@ fn term(world: &World, suggestion: &Suggestion) -> u64 {
 }
 
 /// A card's key is its place: the next suggestion takes over its button, which so keeps the focus.
+/// The cards that start and stop random faults share a button wherever they stand.
 fn card(
     at: usize,
     suggestion: &Suggestion,
@@ -81,6 +86,12 @@ fn card(
         Callback::from(move |_: MouseEvent| {
             let action = match &suggestion {
                 Suggestion::AwaitLeader => None,
+                Suggestion::StartRandomFaults => {
+                    Some(UiAction::Act(SessionAction::StartRandomFaults(EVERY_US)))
+                }
+                Suggestion::StopRandomFaults => {
+                    Some(UiAction::Act(SessionAction::StopRandomFaults))
+                }
                 Suggestion::LookInside => Some(UiAction::Show(Tool::Inside)),
                 Suggestion::Lesson(topic) => Lesson::by_id(topic.id())
                     .map(|lesson| UiAction::Act(SessionAction::StartLesson(lesson))),
@@ -101,9 +112,11 @@ fn card(
         suggestion,
         Suggestion::Write | Suggestion::AskOldLeader(_) | Suggestion::AskNewLeader(_)
     );
+    let is_switch =
+        matches!(suggestion, Suggestion::StartRandomFaults | Suggestion::StopRandomFaults);
     html! {
         <button
-            key={at} class="try" {onclick} data-repeats={is_write.then_some("")}
+            key={if is_switch { usize::MAX } else { at }} class="try" {onclick} data-repeats={is_write.then_some("")}
             aria-disabled={(*suggestion == Suggestion::AwaitLeader).then_some("true")}
         >
             { picture(suggestion, term, write) }
@@ -127,6 +140,14 @@ fn picture(suggestion: &Suggestion, term: u64, write: &str) -> Html {
                 </>
             }
         }
+        Suggestion::StartRandomFaults => html! {
+            <>
+                { cluster(term, SmallPeer::Down, 0) }
+                { for ["112 8", "24 10", "110 48"].into_iter().map(|place| html! {
+                    <path class="bolt" d={Icon::Crash.path()} transform={format!("translate({place})")} />
+                }) }
+            </>
+        },
         Suggestion::Cut { .. } => html! {
             <>
                 { cluster(term, SmallPeer::Leader, 6) }
@@ -143,7 +164,7 @@ fn picture(suggestion: &Suggestion, term: u64, write: &str) -> Html {
                 <path class="arrow" d="M90 18h40v12H90zM103 18v12M116 18v12M110 35v13m-4-4 4 4 4-4M90 54h40v14H90z" />
             </>
         },
-        Suggestion::Heal => cluster(term, SmallPeer::Leader, 0),
+        Suggestion::Heal | Suggestion::StopRandomFaults => cluster(term, SmallPeer::Leader, 0),
         Suggestion::Restart(_) => html! {
             <>
                 { small_peer((52, 40), 14, SmallPeer::Down, (None, term, false)) }
