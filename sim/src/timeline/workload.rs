@@ -104,8 +104,8 @@ pub struct Workload {
     pub settings: WorkloadSettings,
     /// Number of requests so far.
     pub sent: u64,
-    /// Remaining virtual time.
-    pub left_us: u64,
+    /// What is left of the chosen duration.
+    left_us: u64,
     clients: Vec<Client>,
     /// Virtual time of the last check.
     seen_us: u64,
@@ -131,6 +131,15 @@ impl Workload {
     /// The number of its first client. No two workloads share a client.
     pub fn id(&self) -> u64 {
         self.clients.first().map_or(0, |client| client.number)
+    }
+
+    /// The virtual time until the workload ends. If it will reach [`REQUESTS_MAX`] before its time
+    /// is up, this is an estimate from its pace so far.
+    pub fn remaining_us(&self) -> u64 {
+        let WorkloadSettings { clients, every_ms, seconds, .. } = self.settings;
+        let passed_us = seconds * 1_000_000 - self.left_us;
+        let per_request_us = (passed_us / self.sent.max(1)).max(every_ms * 1_000 / clients);
+        self.left_us.min(REQUESTS_MAX.saturating_sub(self.sent) * per_request_us)
     }
 
     fn next_us(&self) -> u64 {

@@ -2,7 +2,7 @@
 
 use raft_sim::judge::RecentHistory;
 use raft_sim::sharing::lesson::{Check, On};
-use raft_sim::timeline::workload::{WorkloadKind, WorkloadSettings};
+use raft_sim::timeline::workload::{REQUESTS_MAX, WorkloadKind, WorkloadSettings};
 use raft_sim::{Command, Outcome, Reply, Scenario, World};
 
 use super::Simulation;
@@ -46,6 +46,20 @@ fn a_load_asks_for_as_long_as_it_is_to_and_has_an_order() {
         let view = RecentHistory::check(world, false);
         assert!(view.clients == 4 && view.order.holds(), "{kind:?}: {view:?}");
     }
+}
+
+#[test]
+fn the_remaining_time_allows_for_the_limit_of_requests() {
+    let mut simulation = simulation(false);
+    let kind = WorkloadKind::Writers;
+    simulation
+        .start_workload(WorkloadSettings { kind, clients: 8, every_ms: 20, seconds: 600 })
+        .unwrap();
+    play(&mut simulation, 2);
+    let workload = simulation.workloads().iter().next().unwrap();
+    let (sent, remaining_us) = (workload.sent, workload.remaining_us());
+    let expected_us = (REQUESTS_MAX - sent) * 2_000_000 / sent;
+    assert!(remaining_us.abs_diff(expected_us) < expected_us / 10, "{remaining_us} {expected_us}");
 }
 
 #[test]
