@@ -81,6 +81,15 @@ impl Lang {
         }
     }
 
+    /// Why the leader has answered the heartbeat reply of `follower` with an empty AppendEntries.
+    pub(crate) fn probe_after_heartbeat(self, follower: u64) -> String {
+        say!(
+            self,
+            "The heartbeat reply of peer {follower} caused it: that peer has not confirmed the leader's last entry, so the leader probes its log.",
+            "它由节点 {follower} 的心跳回复引起：该节点尚未确认领导者的最后一个条目，于是领导者探测它的日志。"
+        )
+    }
+
     /// Describes the purpose of a message.
     pub(crate) fn message_purpose(self, flight: &MessageInFlight) -> &'static str {
         use MessageType::*;
@@ -95,7 +104,12 @@ impl Lang {
                     &"领导者复制自己日志中的条目。"
                 )
             }
-            (Some(MsgAppend | MsgHeartbeat), _) => say!(
+            (Some(MsgAppend), _) => say!(
+                self,
+                &"It probes the log of a follower that lags, as after its heartbeat reply, or announces a commit.",
+                &"它探测落后的跟随者的日志（例如在收到其心跳回复之后），或通知新的提交。"
+            ),
+            (Some(MsgHeartbeat), _) => say!(
                 self,
                 &"It shows that the leader is alive, and carries its commit index.",
                 &"它表示领导者还在，并告知日志已提交到哪里。"

@@ -1,21 +1,38 @@
 //! Explains the handling and the loss of messages.
 
 use raft_core::eraftpb::MessageType;
-use raft_sim::MessageInFlight;
+use raft_sim::{Happening, HappeningKind, MessageInFlight};
 
 use super::{Decider, Reasoning, rule, source_file};
 use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
-pub(super) fn delivered(lang: Lang, flight: &MessageInFlight) -> Reasoning {
+pub(super) fn delivered(
+    lang: Lang,
+    flight: &MessageInFlight,
+    cause: Option<&Happening>,
+) -> Reasoning {
     let message = flight.message.message.as_deref();
     let kind = message.and_then(|message| MessageType::try_from(message.msg_type).ok());
     let Some(kind) = kind else {
         let decider = source_file("kv/src/peer/transfers.rs", &[Paper("7")], "snapRunner");
         return Reasoning::new(decider, lang.flight(flight), Vec::new());
     };
-    let (purpose, name) = (lang.message_purpose(flight), lang.paper_name(kind));
-    Reasoning::new(decider(kind), lang.purpose_and_name(purpose, name), Vec::new())
+    let is_probe = kind == MessageType::MsgAppend
+        && message.is_some_and(|message| message.entries.is_empty())
+        && cause.is_some_and(|cause| is_heartbeat_reply(cause, flight.to));
+    let purpose = match is_probe {
+        true => lang.probe_after_heartbeat(flight.to),
+        false => lang.message_purpose(flight).into(),
+    };
+    let decision = lang.purpose_and_name(&purpose, lang.paper_name(kind));
+    Reasoning::new(decider(kind), decision, Vec::new())
+}
+
+fn is_heartbeat_reply(happening: &Happening, from: u64) -> bool {
+    let HappeningKind::Delivered(reply) = &happening.what else { return false };
+    let kind = reply.message.message.as_deref().map(|message| message.msg_type());
+    reply.from == from && kind == Some(MessageType::MsgHeartbeatResponse)
 }
 
 pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Reasoning {

@@ -108,7 +108,7 @@ impl Reasoning {
             HappeningKind::Committed { peer, from, last, by } => {
                 replication::committed(lang, *peer, *from, *last, *by, cause.as_ref())
             }
-            HappeningKind::Delivered(flight) => messages::delivered(lang, flight),
+            HappeningKind::Delivered(flight) => messages::delivered(lang, flight, cause.as_ref()),
             HappeningKind::Lost(flight) => messages::lost(lang, flight),
             what => clients::of(lang, what, world),
         };

@@ -452,3 +452,29 @@ fn reasoning_leads_to_places_that_exist() {
 fn the_reasoning_of_two_runs_leads_to_places_that_exist() {
     assert!(!check_reasoning(2).is_empty());
 }
+
+#[test]
+fn the_empty_append_after_a_restart_names_the_heartbeat_reply() {
+    let mut world = World::new(&crate::model::first_run::first_run()).unwrap();
+    world.listen();
+    world.run_until(850_000);
+    let peer = world.leader().unwrap() % 5 + 1;
+    world.apply(Command::Crash { peer }).unwrap();
+    world.run_until(2_000_000);
+    // A new entry would reach the follower before a heartbeat does.
+    world.apply(Command::WriteEvery { every_us: 0 }).unwrap();
+    world.run_until(2_850_000);
+    world.apply(Command::Restart { peer }).unwrap();
+    let restarted = world.happened();
+    world.run_until(3_300_000);
+    let is_empty_append = |happening: &&Happening| match &happening.what {
+        HappeningKind::Delivered(flight) => flight.message.message.as_deref().is_some_and(|it| {
+            let is_append = it.msg_type() == raft_core::eraftpb::MessageType::MsgAppend;
+            flight.to == peer && is_append && it.entries.is_empty()
+        }),
+        _ => false,
+    };
+    let probe = world.happenings_after(restarted).find(is_empty_append).unwrap();
+    let decision = Reasoning::of(probe, &world, Lang::En).decision.unwrap();
+    assert!(decision.contains(&Lang::En.probe_after_heartbeat(peer)), "{decision}");
+}

@@ -57,7 +57,11 @@ impl Lang {
             }
             Rejected::Append { previous, own_term } => {
                 let why = self.append_refused(*previous, *own_term);
-                say!(self, "Peer {peer} drops a proposal: {why}", "节点 {peer} 拒绝新条目：{why}")
+                say!(
+                    self,
+                    "Peer {peer} rejects the entries: {why}",
+                    "节点 {peer} 拒绝新条目：{why}"
+                )
             }
             Rejected::LowerTerm { from, theirs, own, .. } => say!(
                 self,
