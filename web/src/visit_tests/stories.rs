@@ -1,11 +1,11 @@
 //! Single experiments, with the words that the user reads.
 
-use raft_sim::{Command, LinkFault, Links, Op, Scenario, Settings};
+use raft_sim::{Command, DiskFault, LinkFault, Links, Op, Scenario, Settings};
 
 use crate::explain::caption::cluster_words;
 use crate::i18n::Lang;
 use crate::model::first_run::first_run;
-use crate::model::narration::{Narration, Scope};
+use crate::model::narration::{Claim, Election, Fault, Narration, Scope};
 use crate::model::simulation::Simulation;
 use crate::model::suggestions::Suggestion;
 
@@ -71,13 +71,53 @@ fn a_retry_is_told_as_a_retry_and_its_old_entry_as_a_copy() {
     reader.does(&Suggestion::of(world)[1].commands(world));
     let apart = reader.watches(2_300);
     assert_says(&apart, "Two leaders");
-    let lines = Narration::lines(reader.simulation.world());
+    let lines = Narration::story(reader.simulation.world());
     let history: Vec<_> = lines.filter_map(|line| Lang::En.story_line(&line.caption)).collect();
     assert_says(&history.join("\n"), "automatic client…retries…x = 4");
     assert!(!apart.contains("automatic client"), "{apart}");
     assert_says(&apart, "x = 4 is safe…3 of 5");
     reader.does(&[Command::Heal]);
     assert_says(&reader.watches(900), "a copy…sent again");
+}
+
+#[test]
+fn the_story_keeps_a_crash_and_the_users_writes_among_routine_commits() {
+    let mut simulation = Simulation::new(&first_run(), false).unwrap();
+    simulation.timeline_mut().run_until(850_000, || true);
+    let peer = simulation.world().leader().unwrap();
+    let put = |key: &str| Command::request(Op::Put { key: key.into(), value: "1".into() });
+    simulation.apply_all(&[put("first"), put("second")]).unwrap();
+    simulation.timeline_mut().run_until(1_500_000, || true);
+    simulation.apply(Command::Crash { peer }).unwrap();
+    simulation.timeline_mut().run_until(90_000_000, || true);
+    let story: Vec<_> = Narration::story(simulation.world()).collect();
+    let crash = Claim::Fault(Fault::Crashed { peers: vec![peer], leader: Some(peer) });
+    assert!(story.iter().any(|line| line.caption.what == crash));
+    assert!(story.iter().all(|line| line.at_us < 6_000_000), "{story:?}");
+    let lines: Vec<_> = story.iter().filter_map(|it| Lang::En.story_line(&it.caption)).collect();
+    assert!(["first", "second"].iter().all(|key| lines.concat().contains(key)), "{lines:?}");
+}
+
+#[test]
+fn a_leader_that_its_slow_disk_deposes_is_told_with_that_reason() {
+    let mut simulation = Simulation::new(&first_run(), false).unwrap();
+    simulation.timeline_mut().run_until(850_000, || true);
+    let leader = simulation.world().leader().unwrap();
+    let sync = raft_sim::Span { min_us: 900_000, max_us: 900_000 };
+    simulation.apply(Command::Disk { peer: leader, fault: DiskFault::Slow { sync } }).unwrap();
+    simulation.timeline_mut().run_until(4_000_000, || true);
+    let reason = Claim::Election(Election::HeartbeatsWaited { leader });
+    let told: Vec<_> = Narration::story(simulation.world())
+        .map(|line| &line.caption)
+        .filter(|caption| caption.why.contains(&reason))
+        .collect();
+    assert!(told.iter().any(|it| it.what == Election::StepsDown { peer: leader }.into()));
+    assert!(told.iter().any(|it| matches!(it.what, Claim::Election(Election::Campaigns { .. }))));
+    for (caption, lang) in told.iter().flat_map(|it| Lang::ALL.map(|lang| (it, lang))) {
+        let sentence = lang.claim(&reason);
+        assert!(lang.story_line(caption).unwrap().contains(&sentence));
+        assert!(lang.caption(caption).1.contains(&sentence));
+    }
 }
 
 #[test]

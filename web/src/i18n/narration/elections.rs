@@ -12,6 +12,7 @@ impl Lang {
             Election::Campaigns { peer, .. } => say!(self, "Peer {peer} asks for votes.", "节点 {peer} 请求投票。"),
             Election::BeginsTerm { term, has_timed_out: true, .. } => say!(self, "Its election timeout starts term {term}.", "它的选举超时耗尽，于是开始任期 {term}。"),
             Election::BeginsTerm { term, .. } => say!(self, "It starts term {term} and votes for itself.", "它开始任期 {term}，并投票给自己。"),
+            Election::HeartbeatsWaited { leader } => say!(self, "The heartbeats of peer {leader} had waited for its slow disk.", "节点 {leader} 的心跳一直在等待它缓慢的磁盘。"),
             Election::KeepsTerm { term, .. } => say!(self, "It is still in term {term}: a pre-vote starts no term.", "它仍在任期 {term}：预投票不会开始新任期。"),
             Election::Split { term, candidates } => {
                 let peers = capital(self.peers(candidates));

@@ -17,6 +17,7 @@ const WHY_WIDTH: usize = 150;
 texts! {
     story_title { "The story so far" "至此发生了什么" }
     no_outcome { "Outcomes of your actions appear here" "操作的结果会显示在这里" }
+    story_omits { "Routine commits and log GC are listed under Events." "日常的提交和日志 GC 列在“事件”中。" }
     story_empty { "Nothing has happened yet." "还没有发生任何事。" }
 }
 
@@ -53,7 +54,7 @@ impl Lang {
 
     /// A caption as one line of "The story so far". None for one that this list leaves out.
     pub fn story_line(self, caption: &Caption) -> Option<String> {
-        Some(match (&caption.what, caption.why.first()) {
+        let line = match (&caption.what, caption.why.first()) {
             (Claim::Client(crate::model::narration::Client::Asks(_)), _) => return None,
             (Claim::Log(Log::Safe { entry, .. } | Log::Commits { entry, .. }), _) => {
                 self.is_committed(entry.id.index, Some(entry))
@@ -72,6 +73,15 @@ impl Lang {
                 "节点 {peer} 开始任期 {term} 并请求投票。"
             ),
             (what, _) => self.claim(what),
+        };
+        // No other line tells that a slow disk has cost a leader its place.
+        let disk = caption.why.iter().find(|why| match why {
+            Claim::Decision(_, event) => matches!(**event, raft_core::Event::DiskStalled { .. }),
+            _ => matches!(why, Claim::Election(Election::HeartbeatsWaited { .. })),
+        });
+        Some(match disk {
+            Some(why) => line + self.word_gap() + &self.claim(why),
+            None => line,
         })
     }
 

@@ -38,6 +38,10 @@ pub enum Election {
         term: u64,
         has_timed_out: bool,
     },
+    /// A follower has timed out while its leader's heartbeats waited for a write to a slowed disk.
+    HeartbeatsWaited {
+        leader: u64,
+    },
     /// A pre-vote leaves the term as it is.
     KeepsTerm {
         peer: u64,

@@ -6,10 +6,11 @@ use std::sync::Arc;
 use raft_core::eraftpb::MessageType;
 use raft_core::rules::VoteVerdict;
 use raft_core::{CommitBasis, Event, Ignored, Rejected, StateRole};
-use raft_sim::{Happening, HappeningKind, MessageInFlight, World};
+use raft_sim::{Happening, HappeningKind, MessageInFlight, MessageKind, Node, World};
 
 use super::entries::has_bad_disk;
-use super::reach::{Count, in_order};
+use super::outlook::waits_for_slow_disk;
+use super::reach::{Count, in_order, is_awake, passes};
 use super::{Caption, Claim, Election, Importance, Message, Objection, Report};
 use crate::model::stores::store_of;
 
@@ -45,6 +46,8 @@ struct Campaign {
     granted: Vec<u64>,
     objections: Vec<(u64, Objection)>,
     is_won: bool,
+    /// The leader whose slow disk has let the timeout run out.
+    slow_leader: Option<u64>,
 }
 
 impl Campaign {
@@ -171,7 +174,11 @@ impl Elections {
             }
             (StateRole::Leader, _) => {
                 let why = reason_to_follow(report, peer);
-                (Importance::Major, Caption::new(Election::StepsDown { peer }).because(why))
+                let is_cause = |it: &Campaign| (it.term, it.slow_leader) == (term, Some(peer));
+                let waited = Election::HeartbeatsWaited { leader: peer };
+                let disk = self.campaigns.iter().any(is_cause).then_some(waited);
+                let caption = Caption::new(Election::StepsDown { peer }).because(why);
+                (Importance::Major, caption.because(disk))
             }
             _ => {
                 use Objection::{HasLeader, LaterTerm, Lease, NewerLog, NoMember, Voted};
@@ -208,6 +215,8 @@ impl Elections {
             false => Election::BeginsTerm { peer, term, has_timed_out },
         };
         let before = self.failure_of(report.world, peer, term - 1);
+        let slow_leader = slow_leader(report.world, peer, term - 1).filter(|_| has_timed_out);
+        let disk = slow_leader.map(|leader| Election::HeartbeatsWaited { leader });
         let (granted, objections, is_won) = (vec![peer], Vec::new(), false);
         self.campaigns.push_front(Campaign {
             peer,
@@ -216,10 +225,11 @@ impl Elections {
             granted,
             objections,
             is_won,
+            slow_leader,
         });
         self.campaigns.truncate(CAMPAIGNS);
         let caption = Caption::new(Election::Campaigns { peer, term, is_pre_vote });
-        (Importance::Election, caption.because(before).because([start]))
+        (Importance::Election, caption.because(disk).because(before).because([start]))
     }
 
     /// Why the election of `term` has had no winner, if it has had none.
@@ -236,6 +246,17 @@ impl Elections {
         let count = all().find(|campaign| campaign.peer == peer)?.votes(world)?;
         (!count.is_majority).then_some(Election::TooFew { peer, term, count })
     }
+}
+
+/// The leader of `term`, if only its slow disk keeps its heartbeats from `follower`.
+fn slow_leader(world: &World, follower: u64, term: u64) -> Option<u64> {
+    world.leader().filter(|&leader| {
+        let is_stalled = |node: &Node| waits_for_slow_disk(node) && !node.is_frozen();
+        world.term(leader) == Some(term)
+            && is_awake(world, leader)
+            && world.node(leader).is_some_and(is_stalled)
+            && passes(world, leader, follower, MessageKind::Heartbeats)
+    })
 }
 
 /// Returns true if the receiver's store has kept a message from its peer, for want of membership.

@@ -16,7 +16,7 @@
 //! | `outcomes.rs`, `own_write.rs` | the list of what the last gesture has led to |
 //! | `quorums.rs` | the replies that decided a commit or a read |
 //! | `outlook.rs`, `reach.rs` | the present state |
-//! | `news.rs` | decides which lines become headlines |
+//! | `news.rs` | decides which lines become headlines, and which are routine |
 //! | `headline.rs` | chooses the caption of a moment |
 
 mod caption;
@@ -59,7 +59,7 @@ pub use self::quorums::Quorum;
 pub use self::reach::Count;
 pub use self::requests::{SECOND_CLIENT, is_own};
 
-/// The maximum number of lines in a narration.
+/// A narration keeps its newest lines, and as many older ones that are not routine.
 const KEPT: usize = 200;
 /// A line takes the place of one of so many lines before it, at most.
 const MERGED: usize = 8;
@@ -81,6 +81,8 @@ pub struct NarrationLine {
     pub is_own: bool,
     /// False if only the story and the steps have the line.
     pub is_headline: bool,
+    /// True if the line tells what a healthy cluster does all the time. The story leaves it out.
+    pub is_routine: bool,
     pub caption: Caption,
 }
 
@@ -95,6 +97,7 @@ impl NarrationLine {
             is_gesture: false,
             is_own: true,
             is_headline: true,
+            is_routine: false,
             caption,
         }
     }
@@ -201,6 +204,11 @@ impl Narration {
         observer_of::<Self>(world).into_iter().flat_map(|it| &it.lines).map(|line| &**line)
     }
 
+    /// The lines that are not routine, the newest first.
+    pub fn story(world: &World) -> impl Iterator<Item = &NarrationLine> {
+        Self::lines(world).filter(|line| !line.is_routine)
+    }
+
     /// The line that tells a happening.
     pub fn line_of<'a>(world: &'a World, happening: &Happening) -> Option<&'a NarrationLine> {
         let mut recent = Self::lines(world).take_while(|line| line.event >= happening.event);
@@ -259,7 +267,10 @@ impl Narration {
         }
         let line = Arc::new(line);
         self.lines.push_front(Arc::clone(&line));
-        self.lines.truncate(KEPT);
+        if self.lines.get(KEPT).is_some_and(|old| old.is_routine) {
+            self.lines.remove(KEPT);
+        }
+        self.lines.truncate(2 * KEPT);
         line
     }
 

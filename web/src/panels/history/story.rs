@@ -22,12 +22,13 @@ pub(super) fn Story(panel: &PanelProps) -> Html {
                 </li>
             })
         };
-        Narration::lines(simulation.world()).filter_map(item).collect()
+        Narration::story(simulation.world()).filter_map(item).collect()
     });
     html! {
         <>
             if lines.is_empty() { <p class="hint no-events">{ lang.story_empty() }</p> }
             <ol class="rows story-rows" aria-label={lang.story_title()}>{ for lines }</ol>
+            if !panel.session.shows_recording() { <p class="hint story-hint">{ lang.story_omits() }</p> }
         </>
     }
 }
