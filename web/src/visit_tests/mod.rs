@@ -25,12 +25,11 @@ use crate::i18n::Lang;
 use crate::model::narration::{Caption, Claim, Election, Log, Outlook};
 
 /// What the random visits must meet, so that the test cannot pass for lack of cases.
-const OUTCOMES: [&str; 29] = [
+const OUTCOMES: [&str; 28] = [
     "a lost election",
     "a vote refused for an older log",
     "a retry",
     "several random faults",
-    "Election::HeartbeatsWaited",
     "a late AppendEntries that changes nothing",
     "a timeout shorter than a round trip",
     "a removed leader",

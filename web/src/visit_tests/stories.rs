@@ -2,6 +2,7 @@
 
 use raft_sim::{Command, DiskFault, LinkFault, Links, Op, Scenario, Settings};
 
+use super::oracle::Oracle;
 use crate::explain::caption::cluster_words;
 use crate::i18n::Lang;
 use crate::model::first_run::first_run;
@@ -118,6 +119,11 @@ fn a_leader_that_its_slow_disk_deposes_is_told_with_that_reason() {
         assert!(lang.story_line(caption).unwrap().contains(&sentence));
         assert!(lang.caption(caption).1.contains(&sentence));
     }
+    let world = simulation.world();
+    let shown = [(world.events_handled(), Narration::caption(world, Scope::Events).0)];
+    let oracle = Oracle::of(&simulation.timeline().scenario(), &shown, &[], &[]);
+    assert!(oracle.faults.is_empty(), "{:?}", oracle.faults);
+    assert!(oracle.counts.contains_key("Election::HeartbeatsWaited"));
 }
 
 #[test]

@@ -83,9 +83,11 @@ impl Visit {
     /// Every third visitor lets random faults run beside a third of their gestures. This draws no
     /// random number, so that it changes nothing for the other visitors.
     fn switch_random_faults(&mut self, seed: u64, gesture: u64) {
+        // Only the longer interval slows a disk enough to depose a leader.
+        let every_us = if seed.is_multiple_of(2) { 6_000_000 } else { 1_000_000 };
         match (seed % 3, gesture % 15) {
             // A run that has stopped at a violation refuses, as it does the next gesture.
-            (1, 3) => drop(self.simulation.start_random_faults(1_000_000)),
+            (1, 3) => drop(self.simulation.start_random_faults(every_us)),
             (1, 8) => {
                 self.simulation.stop_random_faults();
                 self.random_faults = random_faults::count(self.simulation.timeline());
