@@ -21,7 +21,7 @@ use raft_sim::bugs::Bug;
 use raft_sim::{FaultClass, NemesisSettings};
 
 pub(crate) use self::check::CheckArgs;
-pub(crate) use self::compare::{CompareArgs, written};
+pub(crate) use self::compare::CompareArgs;
 pub(crate) use self::get_go::GetGoArgs;
 pub(crate) use self::help::{CompletionsArgs, parse};
 pub(crate) use self::logs::LogsArgs;

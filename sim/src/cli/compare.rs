@@ -6,7 +6,7 @@ use raft_sim::timeline::comparison::{Comparison, Divergence, EventSummary, Setti
 use raft_sim::{EventKind, Reads, Scenario, ScenarioError, SharedRun, Timeline, World};
 use serde_json::{Value, json};
 
-use crate::args::{CompareArgs, SeedOptions, written};
+use crate::args::{CompareArgs, SeedOptions};
 use crate::files;
 use crate::files::SelectedRun;
 use crate::output::{Output, seconds};
@@ -21,7 +21,7 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
     let out = &out.with_moment(moment_us);
     let changes =
         if args.with.is_empty() { SettingChange::all(&scenario) } else { args.with.clone() };
-    let refuse = |change, error: ScenarioError| format!("{}: {error}", written(change));
+    let refuse = |change, error: ScenarioError| format!("{change}: {error}");
     for &change in &changes {
         change.apply_to(&scenario).validate().map_err(|error| refuse(change, error))?;
     }
@@ -42,7 +42,7 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
             out,
         )?;
         let found = divergence(&scenario, change, end_us).map_err(|error| refuse(change, error))?;
-        out.say(&format!("\nwith {}:", written(change)));
+        out.say(&format!("\nwith {change}:"));
         say_divergence(found.as_ref(), end_us, out);
         out.say_judged(&verdict, "");
         if let Some(limit) = limit_of_raft(change).filter(|_| verdict.violation.is_some()) {
@@ -58,7 +58,7 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
 /// The assumption of Raft that the change may break, if there is one.
 fn limit_of_raft(change: SettingChange) -> Option<&'static str> {
     match change {
-        SettingChange::Latency(_) => {
+        SettingChange::Latency(_) | SettingChange::ElectionTimeout(_) => {
             Some("Raft requires message latency to be well below its timeouts")
         }
         SettingChange::Loss(_) => Some("Raft needs most of its messages to arrive"),
@@ -139,5 +139,5 @@ fn other_json(
     let difference = found.map(|Divergence { event, here, there }| {
         json!({ "event": event, "without": here.as_ref().map(told), "with": there.as_ref().map(told) })
     });
-    json!({ "change": written(change), "difference": difference, "run": out.verdict(verdict) })
+    json!({ "change": change.to_string(), "difference": difference, "run": out.verdict(verdict) })
 }

@@ -1,6 +1,7 @@
-//! Texts of the Charts tool.
+//! Texts of the Charts tool, and of the figures of a run.
 
-use super::texts;
+use super::format::clock_time;
+use super::{Lang, say, texts};
 
 texts! {
     charts_window { "Time range" "时间范围" }
@@ -21,6 +22,13 @@ texts! {
     chart_beats { "Heartbeats" "心跳" }
     chart_lost { "Lost" "丢失" }
 
+    figures { "Figures" "指标" }
+    figures_of_last(seconds: u64) { "Last {seconds} s" "最近 {seconds} 秒" }
+    figure_rate { "answered" "完成的请求" }
+    figure_latency { "median latency" "耗时中位数" }
+    figure_leaderless { "without a leader" "无领导者时间" }
+    figure_new_leaders { "new leaders" "新领导者" }
+
     charts_table { "All numbers as a table" "全部数字的表格" }
     charts_measure { "Messages by" "消息按" }
     charts_count { "Count per second" "每秒数量" }
@@ -36,4 +44,11 @@ texts! {
     chart_reads { "Read indexes" "读索引" }
     chart_snapshots { "Snapshots" "快照" }
     chart_other_messages { "Other messages" "其他消息" }
+}
+
+impl Lang {
+    pub(crate) fn figures_since(self, at_us: u64) -> String {
+        let time = clock_time(at_us);
+        say!(self, "Since {time}", "自 {time} 起")
+    }
 }

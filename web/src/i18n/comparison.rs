@@ -4,7 +4,7 @@ use raft_core::eraftpb::MessageType;
 use raft_sim::timeline::comparison::{EventSummary, SettingChange};
 use raft_sim::{EventKind, Reads};
 
-use super::{Lang, say, texts};
+use super::{Lang, Ms, say, texts};
 
 texts! {
     compare_hint {
@@ -16,6 +16,7 @@ texts! {
     bug_number(id: u32) { "bug {id}" "错误 {id}" }
     compare_refused(why: String) { "The two cannot be compared: {why}" "无法对比：{why}" }
     this_run { "This run" "当前运行" }
+    history_of_this_run { "History of this run" "当前运行的历史" }
     other_run { "The other run" "另一次运行" }
     same_but { "The same, but {change}" "相同，但{change}" }
     compare_change { "What is changed" "改变了什么" }
@@ -88,6 +89,10 @@ impl Lang {
                 let (min, max) = (span.min_us / 1_000, span.max_us / 1_000);
                 say!(self, "messages take {min}–{max} ms", "消息需要 {min}–{max} 毫秒")
             }
+            SettingChange::ElectionTimeout(us) => {
+                let time = self.time(us);
+                say!(self, "the election timeout is {time}", "选举超时为{time}")
+            }
             SettingChange::Bug(None) => say!(self, "without the bug", "没有错误"),
             SettingChange::Bug(Some(id)) => {
                 let bug = self.bug(id).unwrap_or_default();
@@ -126,6 +131,7 @@ impl Lang {
                 let (min, max) = (span.min_us / 1_000, span.max_us / 1_000);
                 valued("latency", format!("{min}–{max} ms"))
             }
+            SettingChange::ElectionTimeout(us) => valued("election_tick", Ms(us).to_string()),
             SettingChange::Bug(None) => self.no_bug().into(),
             SettingChange::Bug(Some(id)) => format!("{id} {}", self.bug(id).unwrap_or_default()),
         }

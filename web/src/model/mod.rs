@@ -5,6 +5,7 @@ pub(crate) mod console;
 pub(crate) mod draft_loss;
 pub mod entry_text;
 pub(crate) mod fact_peers;
+pub(crate) mod figures;
 pub mod first_run;
 pub(crate) mod fitted_text;
 pub(crate) mod inside;

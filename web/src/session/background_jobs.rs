@@ -10,7 +10,7 @@ use std::rc::{Rc, Weak};
 use raft_sim::search::{BugSearchSettings, RunVerdict};
 use raft_sim::timeline::comparison::{Comparison, SettingChange};
 use raft_sim::timeline::{Timeline, TimelineError};
-use raft_sim::{Moment, Scenario};
+use raft_sim::{Moment, Scenario, ScenarioError};
 
 use super::failures::JudgedLink;
 use crate::model::search_progress::SearchProgress;
@@ -68,6 +68,16 @@ impl BackgroundJobs {
     /// Calls `read` with the comparison. Returns `None` if there is no comparison.
     pub(crate) fn read<T>(&self, read: impl FnOnce(&Comparison) -> T) -> Option<T> {
         self.compare.borrow().as_ref().map(read)
+    }
+
+    /// Starts a second run beside `here`, or without a change ends it.
+    pub(super) fn compare_with(
+        &self,
+        here: &Timeline,
+        change: Option<SettingChange>,
+    ) -> Result<(), ScenarioError> {
+        *self.compare.borrow_mut() = change.map(|it| Comparison::new(here, it)).transpose()?;
+        Ok(())
     }
 
     /// Drops the verdict and the second run, which belong to the previous run.
@@ -133,13 +143,7 @@ pub(crate) fn set_comparison(
         // the comparison.
         return Err(TimelineError::ReadOnly);
     }
-    let compare = match change {
-        Some(change) => {
-            Some(session.read(|simulation| Comparison::new(simulation.timeline(), change))?)
-        }
-        None => None,
-    };
-    *session.jobs().compare.borrow_mut() = compare;
+    session.read(|simulation| session.jobs().compare_with(simulation.timeline(), change))?;
     session.mark_changed();
     Ok(())
 }

@@ -98,7 +98,7 @@ fn selected_text(selected: &Selection) -> String {
         Selection::Request(id) => format!("request {id}"),
         Selection::Link(a, b) => format!("link {a} {b}"),
         Selection::Client => "client".into(),
-        // A link has no comparison, and `selected_of` reads this as no selection.
+        // A link selects nothing in the other run: `selected_of` reads this as no selection.
         Selection::InOtherRun(_) => String::new(),
     }
 }

@@ -8,6 +8,7 @@ pub(crate) mod context_menu;
 pub(crate) mod copy;
 pub(crate) mod deferred;
 pub(crate) mod event_details;
+pub(crate) mod figures;
 pub(crate) mod icon;
 pub(crate) mod lesson_links;
 pub(crate) mod log_table;

@@ -1,15 +1,12 @@
 //! The arguments of `compare`.
 
-use std::str::FromStr;
-
 use raft_sim::timeline::comparison::SettingChange;
-use raft_sim::{Reads, Span};
 
 use super::{RunSelection, bug};
 
 const FORMS: &str = "pre_vote, check_quorum, follower_reads, fifo, sessions or broadcast_commit with \
                      =true or =false; reads=index, =lease or =log; loss_permille=100; \
-                     latency_us=80000..160000; bug=4 or =none";
+                     latency_us=80000..160000; election_timeout_us=1500000; bug=4 or =none";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
@@ -29,46 +26,11 @@ pub(crate) struct CompareArgs {
 }
 
 fn change(text: &str) -> Result<SettingChange, String> {
-    fn parsed<T: FromStr>(text: &str) -> Option<T> {
-        text.parse().ok()
+    // `bug` says why it refuses a value.
+    if let Some(value) = text.strip_prefix("bug=").filter(|value| *value != "none") {
+        return Ok(SettingChange::Bug(Some(bug(value)?.id)));
     }
-    let (name, value) = text.split_once('=').unwrap_or_default();
-    let change = match name {
-        "pre_vote" => parsed(value).map(SettingChange::PreVote),
-        "check_quorum" => parsed(value).map(SettingChange::CheckQuorum),
-        "follower_reads" => parsed(value).map(SettingChange::FollowerReads),
-        "fifo" => parsed(value).map(SettingChange::Fifo),
-        "sessions" => parsed(value).map(SettingChange::Sessions),
-        "broadcast_commit" => parsed(value).map(SettingChange::BroadcastCommit),
-        "reads" => {
-            Reads::ALL.map(SettingChange::Reads).into_iter().find(|&way| written(way) == text)
-        }
-        "loss_permille" => parsed(value).map(SettingChange::Loss),
-        "latency_us" => value.split_once("..").and_then(|(min, max)| {
-            Some(SettingChange::Latency(Span { min_us: parsed(min)?, max_us: parsed(max)? }))
-        }),
-        "bug" if value == "none" => Some(SettingChange::Bug(None)),
-        "bug" => Some(SettingChange::Bug(Some(bug(value)?.id))),
-        _ => None,
-    };
-    change.ok_or_else(|| format!("invalid change {text:?}, expected {FORMS}"))
-}
-
-/// A change as `--with` takes it.
-pub(crate) fn written(change: SettingChange) -> String {
-    match change {
-        SettingChange::PreVote(on) => format!("pre_vote={on}"),
-        SettingChange::CheckQuorum(on) => format!("check_quorum={on}"),
-        SettingChange::FollowerReads(on) => format!("follower_reads={on}"),
-        SettingChange::Fifo(on) => format!("fifo={on}"),
-        SettingChange::Sessions(on) => format!("sessions={on}"),
-        SettingChange::BroadcastCommit(on) => format!("broadcast_commit={on}"),
-        SettingChange::Reads(way) => format!("reads={}", raft_sim::judge::name_of(&way)),
-        SettingChange::Loss(permille) => format!("loss_permille={permille}"),
-        SettingChange::Latency(Span { min_us, max_us }) => format!("latency_us={min_us}..{max_us}"),
-        SettingChange::Bug(Some(id)) => format!("bug={id}"),
-        SettingChange::Bug(None) => "bug=none".into(),
-    }
+    SettingChange::parse(text).ok_or_else(|| format!("invalid change {text:?}, expected {FORMS}"))
 }
 
 #[cfg(test)]
@@ -81,7 +43,7 @@ mod tests {
     fn every_change_of_the_page_is_read_as_it_is_written() {
         let scenario = Scenario { bug: Some(4), ..Scenario::new(1) };
         for offered in SettingChange::choices(&scenario) {
-            assert_eq!(change(&written(offered)), Ok(offered));
+            assert_eq!(change(&offered.to_string()), Ok(offered));
         }
     }
 }

@@ -1,5 +1,8 @@
 //! The settings in which a second run can differ.
 
+use std::fmt;
+use std::str::FromStr;
+
 use crate::bugs::ZOO;
 use crate::scenario::{Reads, Scenario, Span};
 
@@ -29,6 +32,8 @@ pub enum SettingChange {
     Loss(u32),
     /// See [`Settings::latency`](crate::Settings::latency).
     Latency(Span),
+    /// The shortest election timeout, in microseconds. It is rounded up to whole ticks.
+    ElectionTimeout(u64),
     /// A bug of the zoo. None is the correct implementation.
     Bug(Option<u32>),
 }
@@ -47,6 +52,9 @@ impl SettingChange {
         all.push(Self::Loss(if now.loss_permille == 0 { LOSS_PERMILLE } else { 0 }));
         let usual = Scenario::new(0).settings.latency;
         all.push(Self::Latency(if now.latency == SLOW { usual } else { SLOW }));
+        let ticks = u64::from(now.election_tick);
+        let timeouts = [ticks / 2, ticks * 3, ticks * 10];
+        all.extend(timeouts.map(|ticks| Self::ElectionTimeout(ticks * now.tick_us)));
         if scenario.bug.is_some() {
             all.push(Self::Bug(None));
         }
@@ -81,8 +89,59 @@ impl SettingChange {
             Self::BroadcastCommit(on) => settings.broadcast_commit = on,
             Self::Loss(permille) => settings.loss_permille = permille,
             Self::Latency(span) => settings.latency = span,
+            Self::ElectionTimeout(us) => {
+                let ticks = us.div_ceil(settings.tick_us.max(1));
+                settings.election_tick = u32::try_from(ticks).unwrap_or(u32::MAX);
+            }
             Self::Bug(bug) => changed.bug = bug,
         }
         changed
+    }
+
+    /// Reads a change as it is displayed, such as `pre_vote=true`. Links store this form.
+    pub fn parse(text: &str) -> Option<Self> {
+        fn parsed<T: FromStr>(text: &str) -> Option<T> {
+            text.parse().ok()
+        }
+        let (name, value) = text.split_once('=')?;
+        match name {
+            "pre_vote" => parsed(value).map(Self::PreVote),
+            "check_quorum" => parsed(value).map(Self::CheckQuorum),
+            "follower_reads" => parsed(value).map(Self::FollowerReads),
+            "fifo" => parsed(value).map(Self::Fifo),
+            "sessions" => parsed(value).map(Self::Sessions),
+            "broadcast_commit" => parsed(value).map(Self::BroadcastCommit),
+            "reads" => Reads::ALL.map(Self::Reads).into_iter().find(|way| way.to_string() == text),
+            "loss_permille" => parsed(value).map(Self::Loss),
+            "latency_us" => {
+                let (min, max) = value.split_once("..")?;
+                Some(Self::Latency(Span { min_us: parsed(min)?, max_us: parsed(max)? }))
+            }
+            "election_timeout_us" => parsed(value).map(Self::ElectionTimeout),
+            "bug" if value == "none" => Some(Self::Bug(None)),
+            "bug" => parsed(value).map(|id| Self::Bug(Some(id))),
+            _ => None,
+        }
+    }
+}
+
+impl fmt::Display for SettingChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::PreVote(on) => write!(f, "pre_vote={on}"),
+            Self::CheckQuorum(on) => write!(f, "check_quorum={on}"),
+            Self::FollowerReads(on) => write!(f, "follower_reads={on}"),
+            Self::Fifo(on) => write!(f, "fifo={on}"),
+            Self::Sessions(on) => write!(f, "sessions={on}"),
+            Self::BroadcastCommit(on) => write!(f, "broadcast_commit={on}"),
+            Self::Reads(Reads::Index) => f.write_str("reads=index"),
+            Self::Reads(Reads::Lease) => f.write_str("reads=lease"),
+            Self::Reads(Reads::Log) => f.write_str("reads=log"),
+            Self::Loss(permille) => write!(f, "loss_permille={permille}"),
+            Self::Latency(Span { min_us, max_us }) => write!(f, "latency_us={min_us}..{max_us}"),
+            Self::ElectionTimeout(us) => write!(f, "election_timeout_us={us}"),
+            Self::Bug(Some(id)) => write!(f, "bug={id}"),
+            Self::Bug(None) => f.write_str("bug=none"),
+        }
     }
 }

@@ -117,7 +117,7 @@ fn without_its_first_events_a_run_is_compared_at_the_same_time() {
 #[test]
 fn every_setting_change_changes_one_setting() {
     let scenario = Scenario { bug: Some(4), ..Scenario::new(7) };
-    assert_eq!(SettingChange::all(&scenario).len(), 11);
+    assert_eq!(SettingChange::all(&scenario).len(), 14);
     for change in SettingChange::all(&scenario) {
         let changed = change.apply_to(&scenario);
         assert_ne!(changed, scenario, "{change:?}");
@@ -132,4 +132,15 @@ fn a_wrong_reply_stops_the_second_run_if_its_bug_is_the_change() {
     let mut here = Timeline::new(World::new(&Scenario { bug: None, ..scenario }).unwrap());
     let compare = beside(&mut here, SettingChange::Bug(Some(58)), 2_000_000);
     assert!(here.world().violation().is_none() && compare.world().violation().is_some());
+}
+
+#[test]
+fn a_link_names_each_change_and_a_timeout_becomes_ticks() {
+    let scenario = Scenario::new(1);
+    for change in SettingChange::choices(&scenario) {
+        assert_eq!(SettingChange::parse(&change.to_string()), Some(change));
+    }
+    let ticks = |us| SettingChange::ElectionTimeout(us).apply_to(&scenario).settings.election_tick;
+    let tick_us = scenario.settings.tick_us;
+    assert_eq!([30 * tick_us, 30 * tick_us + 1, u64::MAX].map(ticks), [30, 31, u32::MAX]);
 }

@@ -4,6 +4,7 @@ mod model;
 mod numbers;
 mod plots;
 
+use raft_sim::Timeline;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -11,12 +12,14 @@ use self::model::{COLUMNS, ChartsView};
 use self::numbers::{NumbersView, table, written};
 use self::plots::{Bars, Latencies, Leaders, name_of};
 use crate::i18n::{Lang, format_ms};
-use crate::model::peer_history::{TimeSpan, TimeSpanKind};
+use crate::model::figures::RECENT_US;
+use crate::model::peer_label::peer_name;
 use crate::model::ptr_eq::PtrEq;
 use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::deferred::Deferred;
+use crate::widgets::figures::FigureRow;
 use crate::widgets::segments::Segments;
 
 /// The charts are redrawn this many times while the run advances by one column.
@@ -38,7 +41,7 @@ pub(crate) fn Charts(panel: &PanelProps) -> Html {
         let timeline = simulation.timeline();
         let mut last = last.borrow_mut();
         let known_us = last.as_ref().map_or(0, |(_, view)| view.to_us - view.from_us);
-        let step_us = known_us.max(model::SHORT_US) / COLUMNS as u64 / STEPS;
+        let step_us = known_us.max(RECENT_US) / COLUMNS as u64 / STEPS;
         let (now, head) = (timeline.world().now_us() / step_us, timeline.head().at_us / step_us);
         let made = (panel.session.run_id(), timeline.branch().id(), now, head, *whole);
         match &*last {
@@ -54,19 +57,21 @@ pub(crate) fn Charts(panel: &PanelProps) -> Html {
         let whole = whole.clone();
         Callback::from(move |at| whole.set(at == 1))
     };
-    let names = [lang.charts_seconds(model::SHORT_US / 1_000_000), lang.charts_all().into()];
+    let names = [lang.charts_seconds(RECENT_US / 1_000_000), lang.charts_all().into()];
     let window = html! {
         <Segments
             label={lang.charts_window()} names={names.map(AttrValue::from).to_vec()}
             chosen={Some(usize::from(*whole))} on_choose={choose}
         />
     };
+    // A recording has neither requests nor byte counts.
+    let has_requests = !panel.session.read(Simulation::is_recording);
     html! {
         <>
             <div class="history-filters">{ window }</div>
+            if has_requests { <Deferred<FigureRow> panel={panel.clone()} whole={*whole} /> }
             { charts(panel, &view, now_us, &looked_us) }
-            // The table shows requests and byte counts, and a recording has neither.
-            if !panel.session.read(Simulation::is_recording) {
+            if has_requests {
                 <Deferred<Numbers> panel={panel.clone()} whole={*whole} now={view.column(now_us)} />
             }
         </>
@@ -145,7 +150,8 @@ fn charts(
     let shown_us = looked_us.unwrap_or(now_us);
     let column = view.column(shown_us);
     let Slider { moved, left, blurred, click, key } = slider(panel, view, shown_us, looked_us);
-    let spoken_values = spoken_values(view, shown_us, lang);
+    let leader = panel.session.read(|now| leader(now.timeline(), shown_us, lang));
+    let spoken_values = spoken_values(view, shown_us, leader.clone(), lang);
     let moment = || moment(view, now_us, **looked_us);
     let time = lang.charts_at(&format_ms(shown_us));
     let is_looked = looked_us.is_some();
@@ -161,7 +167,7 @@ fn charts(
             if !panel.session.read(Simulation::is_recording) {
                 <h3>
                     { lang.chart_how_long() }
-                    <small>{ how_long(view, column, is_looked, lang) }</small>
+                    if is_looked { <small>{ how_long(view, column, lang) }</small> }
                 </h3>
                 <div class="chart latency">
                     <Deferred<Latencies> view={view.clone()} {lang} />{ moment() }
@@ -169,7 +175,7 @@ fn charts(
             }
             <h3>
                 { lang.chart_who_leads() }
-                <small>{ leader(view, shown_us, lang) }</small>
+                <small>{ leader }</small>
             </h3>
             <div class="chart lanes">
                 <Deferred<Leaders> view={view.clone()} {lang} />{ moment() }
@@ -222,22 +228,21 @@ fn time_at(event: &MouseEvent, view: &ChartsView) -> Option<u64> {
     Some(view.from_us + after_us)
 }
 
-/// Shows the median latency of all requests, or of the column that the user points at.
-fn how_long(view: &ChartsView, column: usize, is_looked: bool, lang: Lang) -> Html {
-    let of_us = if is_looked { view.medians[column] } else { view.median_us };
+/// Shows the median latency of the column that the user points at.
+fn how_long(view: &ChartsView, column: usize, lang: Lang) -> Html {
     let ms = |us: u64| format!("{} ms", us.div_ceil(1_000));
-    match of_us {
+    match view.medians[column] {
         Some(us) => html! { <>{ lang.chart_half_under() }<b>{ ms(us) }</b></> },
         None => html! { { lang.chart_no_answer() } },
     }
 }
 
-fn leader(view: &ChartsView, at_us: u64, lang: Lang) -> String {
-    let leads = |span: &&TimeSpan| (span.from_us..=span.to_us).contains(&at_us);
-    let leader = view.spans.iter().rev().filter(leads).find_map(|span| match span.kind {
-        TimeSpanKind::Leads(term) => Some((view.lanes[span.lane], term)),
-        _ => None,
-    });
+/// Asks the timeline, because the charts lag behind the present by up to one redraw.
+fn leader(timeline: &Timeline, at_us: u64, lang: Lang) -> String {
+    let at_us = at_us.min(timeline.head().at_us);
+    let leaderships = timeline.tape().leaderships_between(at_us, at_us);
+    let leader = leaderships.filter(|it| it.until_us != Some(at_us)).max_by_key(|it| it.term);
+    let leader = leader.map(|it| (peer_name(timeline.world(), it.peer.into()), it.term));
     match leader {
         Some((peer, term)) => lang.chart_peer_leads(peer, term),
         None => lang.no_leader().into(),
@@ -245,13 +250,13 @@ fn leader(view: &ChartsView, at_us: u64, lang: Lang) -> String {
 }
 
 /// Describes the charts' values at `at_us` for screen readers.
-fn spoken_values(view: &ChartsView, at_us: u64, lang: Lang) -> Vec<String> {
+fn spoken_values(view: &ChartsView, at_us: u64, leader: String, lang: Lang) -> Vec<String> {
     let column = view.column(at_us);
     let latency = view.medians[column].map(|us| format!("{} ms", us.div_ceil(1_000)));
     let rates = view.rates.iter().filter(|rates| rates.values[column].is_some_and(|v| v > 0.0));
     let rates =
         rates.map(|rates| format!("{} {}", name_of(rates, lang), written(rates.values[column])));
-    std::iter::once(leader(view, at_us, lang)).chain(latency).chain(rates).collect()
+    std::iter::once(leader).chain(latency).chain(rates).collect()
 }
 
 #[derive(Clone, Properties, PartialEq)]

@@ -4,8 +4,9 @@ use raft_sim::MessageKind;
 use raft_sim::timeline::Timeline;
 use yew::prelude::*;
 
-use super::model::{COLUMNS, Window, part_of, to_f64};
+use super::model::{COLUMNS, Window, to_f64};
 use crate::i18n::{Lang, format_ms};
+use crate::model::figures::percentile;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Metric {
@@ -62,7 +63,8 @@ impl NumbersView {
             (0..COLUMNS).map(|at| committed(at + 1).saturating_sub(committed(at))).collect();
         let took = window.by_column(&window.answered());
         let latency = |of_100| {
-            let values = took.iter().map(|took| part_of(took, of_100).map(|us| to_f64(us) / 1e3));
+            let values =
+                took.iter().map(|took| percentile(took, of_100).map(|us| to_f64(us) / 1e3));
             (Metric::Latency(of_100), values.collect())
         };
         let term = |column: usize| {

@@ -9,6 +9,8 @@ use yew::prelude::*;
 use crate::i18n::{Lang, capital};
 use crate::session::{SessionAction, background_jobs};
 use crate::ui::{PanelProps, UiAction, use_view};
+use crate::widgets::deferred::Deferred;
+use crate::widgets::figures::FigureRow;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::narration::{NarrationView, narration};
 use crate::widgets::phrase::{PhrasePart, phrase};
@@ -24,9 +26,13 @@ pub(crate) struct OtherRunProps {
 #[component]
 pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
     let (panel, lang) = (&props.panel, props.panel.lang);
-    let choices = use_memo(panel.session.run_id(), |_| {
+    let change = panel.session.jobs().read(Comparison::change);
+    let choices = use_memo((panel.session.run_id(), change), |_| {
         let scenario = panel.session.read(|simulation| simulation.world().scenario().clone());
-        SettingChange::choices(&scenario)
+        let mut choices = SettingChange::choices(&scenario);
+        // A link may name a change that is not offered.
+        choices.extend(change.filter(|change| !choices.contains(change)));
+        choices
     });
     // There are many choices, so build their names once and not in every frame.
     let names = use_memo((choices.clone(), lang), |(choices, lang)| {
@@ -43,9 +49,7 @@ pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
             }
         })
     };
-    let Some(change) = panel.session.jobs().read(Comparison::change) else {
-        return Html::default();
-    };
+    let Some(change) = change else { return Html::default() };
     let stop = {
         let session = Rc::clone(&panel.session);
         // Ending a comparison cannot fail.
@@ -64,6 +68,7 @@ pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
                 <button class="quiet" onclick={stop} aria-label={lang.compare_stop()}>
                     { icon(Icon::Close) }<span>{ lang.compare_stop() }</span>
                 </button>
+                <Deferred<FigureRow> panel={panel.clone()} other=true />
             </header>
             { props.children.clone() }
             <ComparedNarration panel={panel.clone()} other=true />
@@ -71,9 +76,14 @@ pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
     }
 }
 
-/// The title of the main run during a comparison.
-pub(crate) fn this_run(lang: Lang) -> Html {
-    html! { <header class="half-title"><h2>{ lang.this_run() }</h2></header> }
+/// The title and the figures of the main run during a comparison.
+pub(crate) fn this_run(panel: &PanelProps) -> Html {
+    html! {
+        <header class="half-title">
+            <h2>{ panel.lang.this_run() }</h2>
+            <Deferred<FigureRow> panel={panel.clone()} />
+        </header>
+    }
 }
 
 #[derive(Properties, PartialEq)]

@@ -36,5 +36,8 @@ pub(crate) fn History(props: &HistoryProps) -> Html {
         Tool::Charts => html! { <Deferred<Charts> ..panel.clone() /> },
         _ => html! { <Story ..panel.clone() /> },
     };
-    html! { <ToolFrame panel={panel.clone()} title={lang.tool_history()} {aside}>{ content }</ToolFrame> }
+    // During a comparison, the tool stands below the other run.
+    let compares = panel.session.jobs().is_comparing();
+    let title = if compares { lang.history_of_this_run() } else { lang.tool_history() };
+    html! { <ToolFrame panel={panel.clone()} {title} {aside}>{ content }</ToolFrame> }
 }

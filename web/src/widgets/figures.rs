@@ -1,0 +1,97 @@
+//! The four figures of a run, and the span that they cover.
+
+use raft_sim::timeline::Timeline;
+use yew::prelude::*;
+
+use crate::i18n::{Lang, Ms};
+use crate::model::figures::{Figures, RECENT_US};
+use crate::model::simulation::Simulation;
+use crate::ui::PanelProps;
+
+/// While the run plays, the figures are counted this often per span, so that they can be read.
+const COUNTS_PER_SPAN: u64 = 100;
+
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct FigureRowProps {
+    pub(crate) panel: PanelProps,
+    /// True for the second run of a comparison.
+    #[prop_or_default]
+    pub(crate) other: bool,
+    /// True if the figures cover the whole run.
+    #[prop_or_default]
+    pub(crate) whole: bool,
+}
+
+#[component]
+pub(crate) fn FigureRow(props: &FigureRowProps) -> Html {
+    let FigureRowProps { panel, other, whole } = props;
+    let (session, lang) = (&panel.session, panel.lang);
+    let last = use_mut_ref(|| None::<([u64; 4], Figures)>);
+    let is_running = session.read(Simulation::is_running);
+    let count = |timeline: &Timeline| {
+        let mut last = last.borrow_mut();
+        let span_us = last.map_or(0, |(_, figures)| figures.span_us()).max(RECENT_US);
+        let time = match is_running {
+            true => timeline.moment().at_us / (span_us / COUNTS_PER_SPAN),
+            false => session.revision(),
+        };
+        let key = [session.run_id(), time, is_running.into(), (*whole).into()];
+        let known = last.filter(|(of, _)| *of == key).map(|(_, figures)| figures);
+        last.insert((key, known.unwrap_or_else(|| Figures::of(timeline, *whole)))).1
+    };
+    let figures = match other {
+        true => session.jobs().read(|run| count(run.timeline())),
+        false => Some(session.read(|run| count(run.timeline()))),
+    };
+    let Some(figures) = figures else { return Html::default() };
+    let span = match figures.span_us() {
+        RECENT_US => lang.figures_of_last(RECENT_US / 1_000_000),
+        _ => lang.figures_since(figures.from_us),
+    };
+    let figure = |(name, value): (&'static str, String)| {
+        html! { <div><dt>{ name }</dt><dd>{ value }</dd></div> }
+    };
+    html! {
+        <div class="figures" role="group" aria-label={lang.figures()}>
+            <p>{ span }</p>
+            <dl>{ for written(&figures, lang).into_iter().map(figure) }</dl>
+        </div>
+    }
+}
+
+/// The name and the value of each figure.
+fn written(figures: &Figures, lang: Lang) -> [(&'static str, String); 4] {
+    let span_us = figures.span_us().max(1);
+    let tenths = (figures.answered * 10_000_000 + span_us / 2) / span_us;
+    // The first answer of a long span must not read as none.
+    let tenths = tenths.max(figures.answered.min(1));
+    let median = figures.median_us.map_or_else(|| "–".into(), |us| Ms::rough(us).to_string());
+    let percent = (figures.leaderless_us * 100).div_ceil(span_us);
+    [
+        (lang.figure_rate(), format!("{}.{}/s", tenths / 10, tenths % 10)),
+        (lang.figure_latency(), median),
+        (lang.figure_leaderless(), format!("{percent} %")),
+        (lang.figure_new_leaders(), figures.new_leaders.to_string()),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn figures_are_written_per_second_in_milliseconds_and_in_percent() {
+        let values = |figures| written(&figures, Lang::En).map(|(_, value)| value);
+        let figures = Figures {
+            from_us: 2_000_000,
+            to_us: 10_000_000,
+            answered: 12,
+            median_us: Some(199_400),
+            leaderless_us: 2_000_000,
+            new_leaders: 3,
+        };
+        assert_eq!(values(figures), ["1.5/s", "199 ms", "25 %", "3"]);
+        let none = Figures { answered: 0, median_us: None, leaderless_us: 0, ..figures };
+        assert_eq!(values(Figures { to_us: 2_000_000, ..none }), ["0.0/s", "–", "0 %", "3"]);
+    }
+}
