@@ -164,7 +164,7 @@ impl Comparison {
             }
             // Ignore the error. After a violation the second world accepts no commands, and it
             // stays at the violation so that the user can see it.
-            let _ = self.other.apply(timed.command.clone());
+            let _ = self.other.apply(self.change.command_for_second_run(&timed.command));
             self.done += 1;
         }
         true
