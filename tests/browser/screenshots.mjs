@@ -8,7 +8,7 @@ import { chromium } from "playwright-core";
 import { ARGS, executable } from "./lib/browser.mjs";
 import { runChecks, solutionWith, write as writeCode } from "./lib/code-editor.mjs";
 import { film } from "./lib/film.mjs";
-import { selectPeer, tool } from "./lib/page.mjs";
+import { more, selectPeer, tool } from "./lib/page.mjs";
 import { serve } from "./lib/server.mjs";
 
 const [folder, ...names] = process.argv.slice(2);
@@ -173,6 +173,28 @@ const betweenWriteAndSend = async (page) => {
   await page.getByRole("button", { name: "Crash here" }).waitFor();
 };
 
+/**
+ * Messages become slower than the election timeout. A longer timeout cures that, and a second run goes without it.
+ *
+ * @type {(page: import("playwright-core").Page) => Promise<void>}
+ */
+const cureSlowNetwork = async (page) => {
+  /** @type {(until_us: number) => Promise<void>} */
+  const play = (until_us) =>
+    page.evaluate((until_us) => {
+      while (window.raft.state().now_us < until_us) window.raft.step(10);
+    }, until_us);
+  await play(3_000_000);
+  const span = { min_us: 300_000, max_us: 1_000_000 };
+  await page.evaluate((span) => window.raft.apply({ link: { on: "all", fault: { delay: { span } } } }), span);
+  await play(10_000_000);
+  await page.evaluate(() => window.raft.apply({ configure: { election_tick: 300 } }));
+  await play(30_000_000);
+  await more(page, "Compare");
+  await page.getByRole("button", { name: /^The election timeout is (300 ms|0\.3)/ }).click();
+  await page.getByRole("region", { name: "The other run" }).getByText("Last 10 s").waitFor();
+};
+
 /** No seed and no lesson: the cluster that a visitor with an empty profile gets. */
 const FIRST_VISIT = "paused=1";
 
@@ -186,6 +208,7 @@ const PICTURES = [
   { name: "selected-peer", act: [elect, write], then: [select(2)] },
   { name: "inside", act: [elect, write], then: [betweenWriteAndSend] },
   { name: "why", act: [elect], then: [open("Events"), line(/ leads term /)] },
+  { name: "incident", query: FIRST_VISIT, then: [cureSlowNetwork] },
   { name: "scene", theme: "dark", query: "scene=commit-rule", then: [next, next, next, next] },
   { name: "broken-rule", then: [breakRule] },
   { name: "your-raft", query: "paused=1#recording=example", then: [verdict] },

@@ -88,8 +88,11 @@ fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
             }
             false => {
                 let crown = if peer.leads() || peer.campaigns() { 16.0 } else { 0.0 };
-                let y = if is_above { -radius - 10.0 - crown } else { radius + 21.0 };
-                Point { x: inside(at.x, &text, layout), y: at.y + y }
+                let (x, y) = match is_above {
+                    true => (radius * aside.signum(), -radius - 10.0 - crown),
+                    false => (0.0, radius + 21.0),
+                };
+                Point { x: inside(at.x + x, &text, layout), y: at.y + y }
             }
         };
         return vec![Label { at: place, is_start: top, text, class }];
@@ -100,10 +103,10 @@ fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
     let shift = if aside.abs() > 0.8 { 14.0 * aside.signum() } else { 0.0 };
     let place = match top {
         true => Point { x: at.x + radius + 20.0, y: at.y - 2.0 },
-        false if is_above => Point {
-            x: inside(at.x + 64.0 * aside.signum(), &store, layout),
-            y: at.y - radius - 32.0,
-        },
+        false if is_above => {
+            let outwards = (24.0 + text_width(&store) / 2.0) * aside.signum();
+            Point { x: inside(at.x + outwards, &store, layout), y: at.y - radius - 32.0 }
+        }
         false => {
             let below = if count > LABELLED { 24.0 } else { 28.0 };
             let votes = if votes_below { 16.0 } else { 0.0 };
