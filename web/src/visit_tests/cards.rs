@@ -67,7 +67,7 @@ impl Visitor {
         match &click {
             Click::Card(Suggestion::LookInside) => *inside = now.world().leader().or(Some(1)),
             Click::Card(Suggestion::StartRandomFaults) => {
-                now.start_random_faults(1_000_000).unwrap()
+                now.start_random_faults(1_000_000).unwrap();
             }
             Click::Card(Suggestion::StopRandomFaults) => now.stop_random_faults(),
             Click::Card(card) => now.apply_own(&card.commands(now.world())).unwrap(),

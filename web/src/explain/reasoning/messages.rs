@@ -1,6 +1,6 @@
 //! Explains the handling and the loss of messages.
 
-use raft_core::eraftpb::MessageType;
+use raft_core::eraftpb::{Message, MessageType};
 use raft_sim::{Happening, HappeningKind, MessageInFlight};
 
 use super::{Decider, Reasoning, rule, source_file};
@@ -31,7 +31,7 @@ pub(super) fn delivered(
 
 fn is_heartbeat_reply(happening: &Happening, from: u64) -> bool {
     let HappeningKind::Delivered(reply) = &happening.what else { return false };
-    let kind = reply.message.message.as_deref().map(|message| message.msg_type());
+    let kind = reply.message.message.as_deref().map(Message::msg_type);
     reply.from == from && kind == Some(MessageType::MsgHeartbeatResponse)
 }
 
