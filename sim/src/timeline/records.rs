@@ -154,6 +154,8 @@ pub struct Mark {
     /// The index of the entry or the number of the request. For a change of the network, the number
     /// of links that are cut afterwards. 0 for all other marks.
     pub index: u64,
+    /// True for the start of a request that reads or writes keys.
+    pub asks_for_keys: bool,
 }
 
 /// The time during which a peer led.

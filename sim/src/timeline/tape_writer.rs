@@ -10,8 +10,10 @@ use super::records::{
 use super::tape::{ROWS_MAX, Tape, ends};
 use crate::network::MessageInFlight;
 use crate::recording::{Action, Observation};
+use crate::scenario::Op;
 use crate::scenario::outcome::Outcome;
 use crate::world::World;
+use crate::world::client::Request;
 use crate::world::events::{EventKind, HappeningKind, NextEvent};
 
 /// Converts an id of a peer, which is always small.
@@ -137,7 +139,9 @@ impl Tape {
 
     fn mark(&mut self, world: &World, kind: MarkKind, peer: u64, term: u64, index: u64) {
         let (at_us, event) = (world.now_us(), world.events_handled());
-        let mark = Mark { at_us, event, kind, peer: short(peer), term, index };
+        let is_on_keys = |it: &Request| !it.op.is_admin() && it.op != Op::OpenSession;
+        let asks_for_keys = kind == MarkKind::Asked && world.request(index).is_some_and(is_on_keys);
+        let mark = Mark { at_us, event, kind, peer: short(peer), term, index, asks_for_keys };
         kind.roll(self).push(mark);
     }
 

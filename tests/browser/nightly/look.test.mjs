@@ -129,6 +129,8 @@ test("dialogs and the menu give the keyboard back to what had it", async (t) => 
   await page.keyboard.press("Tab");
   assert.match(await focused(), /^Clusters/);
   await page.keyboard.press("ArrowDown");
+  assert.match(await focused(), /^Settings/);
+  await page.keyboard.press("ArrowDown");
   assert.match(await focused(), /^Compare/);
   await page.keyboard.press("Escape");
   assert.equal(await focused(), "More");

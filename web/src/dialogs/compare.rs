@@ -17,7 +17,7 @@ pub(super) fn CompareForm(props: &DialogProps) -> Html {
     let panel = &props.panel;
     let lang = panel.lang;
     let choices = use_memo(panel.session.run_id(), |_| {
-        let scenario = panel.session.read(|simulation| simulation.world().scenario().clone());
+        let scenario = panel.session.read(|simulation| simulation.timeline().scenario());
         SettingChange::choices(&scenario)
     });
     let problem = use_state(|| None::<String>);

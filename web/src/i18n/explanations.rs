@@ -100,6 +100,9 @@ impl Lang {
             HappeningKind::Paused { peer } => {
                 say!(self, "peer {peer} was paused", "节点 {peer} 被暂停")
             }
+            HappeningKind::Partitioned { groups } if groups.is_empty() => {
+                say!(self, "the partition ended", "网络分区结束")
+            }
             HappeningKind::Partitioned { .. } if by_user => {
                 say!(self, "you cut the network", "你切断了网络")
             }

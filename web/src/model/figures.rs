@@ -58,14 +58,14 @@ pub(crate) struct Reply {
     event: u64,
 }
 
-/// The results between two times, both included.
+/// The results of reads and writes between two times, both included.
 pub(crate) fn replies(timeline: &Timeline, from_us: u64, to_us: u64) -> Vec<Reply> {
     // No request takes longer than the client's deadline.
     let since_us = from_us.saturating_sub(timeline.world().scenario().settings.client_deadline_us);
     let (mut asked, mut replies) = (BTreeMap::new(), Vec::new());
     for mark in timeline.tape().requests_between(since_us, to_us) {
         match mark.kind {
-            MarkKind::Asked => drop(asked.insert(mark.index, mark.at_us)),
+            MarkKind::Asked if mark.asks_for_keys => drop(asked.insert(mark.index, mark.at_us)),
             MarkKind::Done => {
                 let (at_us, event) = (mark.at_us, mark.event);
                 let asked_us = asked.remove(&mark.index).filter(|_| at_us >= from_us);
@@ -123,6 +123,7 @@ mod tests {
                 leaders.entry(world.term(id)).or_insert(next_us);
             }
             let done = world.requests().filter(|it| matches!(it.outcome, Some(Outcome::Done(_))));
+            let done = done.filter(|it| !matches!(it.op, Op::OpenSession | Op::Members { .. }));
             for request in done.filter(|it| it.ended_us > Some(from_us)) {
                 took.insert(request.id, request.ended_us.unwrap() - request.invoked_us);
             }
@@ -145,6 +146,7 @@ mod tests {
             scenario.settings.sessions = sessions;
             let mut timeline = Timeline::new(World::new(&scenario).unwrap());
             let mut faults = RandomFaults::default();
+            timeline.apply(Command::AddPeer { peer: 6 }).unwrap();
             faults.start(2_000_000, &mut timeline);
             for second in 1..=24 {
                 timeline.run_until(second * 1_000_000, || true);

@@ -100,7 +100,12 @@ impl BackgroundJobs {
     /// if the second run advanced, or if the first difference was found.
     pub(crate) fn update_comparison(&self, here: &Timeline) -> bool {
         let mut compare = self.compare.borrow_mut();
-        let Some(compare) = compare.as_mut() else { return false };
+        // The second run would ignore a new setting that conflicts with its own.
+        let conflicts = |it: &mut Comparison| {
+            it.change().apply_to(here.head_world().present()).validate().is_err()
+        };
+        let has_ended = compare.take_if(conflicts).is_some();
+        let Some(compare) = compare.as_mut() else { return has_ended };
         let before = (Moment::of(compare.world()), compare.divergence().is_some());
         let deadline = now_ms() + COMPARE_MS;
         compare.follow(here, || now_ms() < deadline);

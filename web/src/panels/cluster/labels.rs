@@ -71,8 +71,9 @@ fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
     let is_above = !top && down < -0.4 && count <= LABELLED;
     let at = layout.place(peer.id);
     let votes_below = peer.campaigns() && has_votes_below(layout, peer.id);
-    if votes_below && (small || count > LABELLED) {
-        // The candidate's votes are drawn below it and leave no space for a label.
+    let has_votes_here = votes_below || is_above && peer.campaigns();
+    if has_votes_here && (small || count > LABELLED) {
+        // The candidate's votes leave no space for a label.
         return Vec::new();
     }
     if small {
@@ -87,9 +88,10 @@ fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
                 Point { x: last_x.min(at.x + radius + 13.0), y: at.y - radius * 0.62 }
             }
             false => {
-                let crown = if peer.leads() || peer.campaigns() { 16.0 } else { 0.0 };
+                // The label of a leader stands beside its crown.
+                let outwards = if peer.leads() { 14.0 + text_width(&text) / 2.0 } else { radius };
                 let (x, y) = match is_above {
-                    true => (radius * aside.signum(), -radius - 10.0 - crown),
+                    true => (outwards * aside.signum(), -radius - 10.0),
                     false => (0.0, radius + 21.0),
                 };
                 Point { x: inside(at.x + x, &text, layout), y: at.y + y }
@@ -116,7 +118,6 @@ fn labels_of(peer: &PeerView, layout: &Layout, lang: Lang) -> Vec<Label> {
     let under = Point { y: place.y + 17.0, ..place };
     let class = if strong { "strong" } else { "" };
     let mut labels = vec![Label { at: place, is_start: top, text: word, class }];
-    let has_votes_here = votes_below || is_above && peer.campaigns();
     if count <= LABELLED && !has_votes_here {
         labels.push(Label { at: under, is_start: top, text: store, class: "code" });
     }

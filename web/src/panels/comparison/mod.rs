@@ -27,8 +27,9 @@ pub(crate) struct OtherRunProps {
 pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
     let (panel, lang) = (&props.panel, props.panel.lang);
     let change = panel.session.jobs().read(Comparison::change);
-    let choices = use_memo((panel.session.run_id(), change), |_| {
-        let scenario = panel.session.read(|simulation| simulation.world().scenario().clone());
+    let settings = panel.session.read(|now| now.timeline().head_world().present().settings);
+    let choices = use_memo((panel.session.run_id(), change, settings), |_| {
+        let scenario = panel.session.read(|simulation| simulation.timeline().scenario());
         let mut choices = SettingChange::choices(&scenario);
         // A link may name a change that is not offered.
         choices.extend(change.filter(|change| !choices.contains(change)));

@@ -1,6 +1,7 @@
 //! Lists what the user's last gesture has led to. A click on a row pauses at its moment.
 
 use raft_sim::World;
+use raft_sim::timeline::random_faults::is_injected_in;
 use yew::prelude::*;
 
 use crate::model::entry_text::LABEL;
@@ -23,7 +24,10 @@ pub(super) fn outcomes(panel: &PanelProps, is_brief: bool) -> Html {
         }
         let here = simulation.is_at_outcome().then(|| simulation.timeline().moment());
         let rows = list.rows.iter().take(if is_brief { 1 } else { usize::MAX });
-        let is_random = simulation.random_faults_every_us().is_some() && list.gesture != Gesture::Request;
+        let timeline = simulation.timeline();
+        let last = timeline.tape().last_command(timeline.moment().events);
+        let is_random = list.gesture != Gesture::Request
+            && (simulation.random_faults_every_us().is_some() || last.is_some_and(|it| is_injected_in(timeline, it.event)));
         let title = if is_random { panel.lang.since_random_fault() } else { panel.lang.since_gesture(list.gesture) };
         html! {
             <div class={classes!("outcomes", is_brief.then_some("brief"))}>

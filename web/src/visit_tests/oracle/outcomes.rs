@@ -111,7 +111,7 @@ impl Oracle {
             Gesture::Crash => matches!(last, Some(Command::Crash { .. } | Command::Disk { .. })),
             Gesture::Restart => matches!(last, Some(Command::Restart { .. })),
             Gesture::Cut => matches!(last, Some(Command::Partition { .. } | Command::OnlyLinks { .. } | Command::Link { fault: LinkFault::Cut, .. })),
-            Gesture::Heal => matches!(last, Some(Command::Heal | Command::HealAll)),
+            Gesture::Heal => matches!(last, Some(Command::Heal | Command::HealAll)) || matches!(last, Some(Command::Partition { groups }) if groups.is_empty()),
             Gesture::Request => matches!(last, Some(Command::Request { .. })),
             Gesture::Other => true,
         }
