@@ -6,6 +6,7 @@ package raft
 import (
 	"fmt"
 	"sort"
+	"sync"
 
 	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 	"github.com/pingcap-incubator/tinykv/raftsim/seams"
@@ -158,6 +159,8 @@ func (recRegions) NewCluster() {
 	}
 	recGroups = map[uint64]*recGroup{}
 }
+
+func (recRegions) Locker() sync.Locker { return &rec }
 
 // A recCachedLog spares the recorder from reading the whole log from badger at each step.
 type recCachedLog struct {

@@ -43,7 +43,7 @@ const fn edit(
 }
 
 #[rustfmt::skip]
-const EDITS: [Edit; 22] = [
+const EDITS: [Edit; 23] = [
     edit("runtime/proc.go", "main", Before("&firstmoduledata"), "raftSimStart()"),
     // Turns
     edit("runtime/proc.go", "runqput", Top, "if raftSimEnqueue(gp, next) { return }"),
@@ -70,6 +70,7 @@ const EDITS: [Edit; 22] = [
     edit("runtime/time.go", "newTimer", Top, "when = raftSimLateMoment(when)"),
     edit("runtime/time.go", "newTimer", Top, "if raftSim.hasOldTimers { c = nil }"),
     edit("runtime/time.go", "resetTimer", Top, "when = raftSimLateMoment(when)"),
+    edit("runtime/synctest.go", "synctestRun", Before("synctestidle_c"), "raftSimClockMoved()"),
     edit("runtime/sema.go", "internal_sync_nanotime", Call("nanotime"), "time_runtimeNano"),
     // A signal would reach the bubble from outside, which Go forbids.
     edit("os/signal/signal.go", "Notify", Top, "if c != nil { return }"),

@@ -14,11 +14,10 @@ import (
 	"time"
 )
 
-// The watchdog counts naps, not time, so a process that was stopped does not look blocked. It must
-// be faster than the tester, which waits two seconds for a region.
 const (
-	watchdogNap = 250 * time.Millisecond
-	napsBlocked = 6
+	// The watchdog must be faster than the tester, which waits two seconds for a region.
+	blockedAfter = 1500 * time.Millisecond
+	watchdogNap  = 250 * time.Millisecond
 
 	stacksBytesMax = 16 << 20
 )
@@ -28,7 +27,8 @@ type openCall struct {
 	goroutine uint64
 	how       string // the word of Blockage in sim/src/recording/event.rs
 	handler   interface{}
-	naps      int
+	begunAt   time.Time
+	isBlocked bool
 
 	// These are set once it is reported.
 	store   uint64
@@ -42,7 +42,7 @@ var (
 
 // beginCall returns what must run at the end of the call.
 func beginCall(how string, handler interface{}) func() {
-	call := &openCall{goroutine: currentGoroutine(), how: how, handler: handler}
+	call := &openCall{goroutine: currentGoroutine(), how: how, handler: handler, begunAt: time.Now()}
 	guard.Lock()
 	defer guard.Unlock()
 	if openCalls[call.goroutine] != nil {
@@ -57,20 +57,37 @@ func beginCall(how string, handler interface{}) func() {
 	}
 }
 
+// watchCalls has no goroutine in virtual time, where one would give each seed another run.
 func watchCalls() {
-	for {
-		time.Sleep(watchdogNap)
+	if editedRuntime != nil && editedRuntime.RaftSimOnClock(reportWithoutWaiting) {
+		return
+	}
+	go func() {
+		for range time.Tick(watchdogNap) {
+			guard.Lock()
+			reportBlockedCalls()
+			guard.Unlock()
+		}
+	}()
+}
+
+// reportWithoutWaiting skips an instant in which a paused goroutine holds a lock that it needs.
+func reportWithoutWaiting() {
+	if !tryLock(&guard) {
+		return
+	}
+	defer guard.Unlock()
+	if lock := Recorder.Locker(); tryLock(lock) {
+		lock.Unlock()
 		reportBlockedCalls()
 	}
 }
 
 func reportBlockedCalls() {
-	guard.Lock()
-	defer guard.Unlock()
 	var blocked []*openCall
 	for _, call := range openCalls {
-		if call.naps++; call.naps == napsBlocked {
-			blocked = append(blocked, call)
+		if !call.isBlocked && time.Since(call.begunAt) >= blockedAfter {
+			call.isBlocked, blocked = true, append(blocked, call)
 		}
 	}
 	sort.Slice(blocked, func(i, j int) bool { return blocked[i].goroutine < blocked[j].goroutine })
@@ -99,9 +116,13 @@ func (c *openCall) write(how, source string) {
 	}
 }
 
-// editedRuntime is nil without virtual time. Go itself tells the id only in a stack trace.
-var editedRuntime, _ = interface{}(&runtime.Func{}).(interface{ RaftSimGoroutine() uint64 })
+// editedRuntime is nil without virtual time.
+var editedRuntime, _ = interface{}(&runtime.Func{}).(interface {
+	RaftSimGoroutine() uint64
+	RaftSimOnClock(func()) bool
+})
 
+// Go itself tells the id only in a stack trace.
 func currentGoroutine() uint64 {
 	if editedRuntime != nil {
 		return editedRuntime.RaftSimGoroutine()

@@ -83,7 +83,7 @@ func NewCluster() {
 	guard.Lock()
 	defer guard.Unlock()
 	Recorder.NewCluster()
-	startWatchdog.Do(func() { go watchCalls() })
+	startWatchdog.Do(watchCalls)
 	cluster = newClusterState()
 	for _, text := range remarks {
 		Recorder.Write(0, note("remark", "Recorder: "+text))

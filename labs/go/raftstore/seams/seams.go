@@ -65,6 +65,8 @@ type RaftRecorder interface {
 	StopStore(store uint64)
 	// NewCluster opens the recording, or begins a new case in it.
 	NewCluster()
+	// Locker returns the lock that the other methods take.
+	Locker() sync.Locker
 }
 
 // Recorder is set by package raft.

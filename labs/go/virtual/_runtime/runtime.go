@@ -44,6 +44,8 @@ var raftSim struct {
 
 	// process is the bubble around the whole program, if there is one.
 	process *synctestBubble
+	// onClock runs after each step of that bubble's clock.
+	onClock func()
 }
 
 // raftSimStart runs before the initializers of the program's packages.
@@ -211,6 +213,20 @@ func raftSimLateMoment(when int64) int64 {
 		return bubble.now + raftSimLate(when-bubble.now)
 	}
 	return when
+}
+
+// RaftSimOnClock lets a function watch a run without changing it, as a goroutine or a timer would.
+// It runs before any goroutine gets its turn in a new instant, and must not wait for one.
+// The result is false in real time.
+func (*Func) RaftSimOnClock(function func()) bool {
+	raftSim.onClock = function
+	return raftSim.process != nil
+}
+
+func raftSimClockMoved() {
+	if raftSim.onClock != nil && getg().bubble == raftSim.process {
+		raftSim.onClock()
+	}
 }
 
 // For package noise
