@@ -15,7 +15,7 @@ use crate::error::{Error, Result};
 const TRIES: usize = 50;
 /// The recorder makes no test this many times slower.
 const SLOWDOWN_MAX: u32 = 30;
-/// No load on the machine makes one run this many times slower than the next.
+/// No load on the machine makes two runs this many times slower than one between them.
 const QUICK: u32 = 20;
 
 impl Recorder {
@@ -75,10 +75,19 @@ impl Recorder {
                 break run;
             }
         };
-        // If the recorder is not the reason, the test has looped by chance.
-        let start = Instant::now();
-        let is_quick = record()?.failure.is_none() && start.elapsed() * QUICK < limit;
-        Ok(if is_quick { recorded } else { plain })
+        // A loop by chance comes again, unlike a frozen machine. A quick run rules out the recorder.
+        let (start, mut is_quick) = (Instant::now(), false);
+        for _ in (0..TRIES).take_while(|_| start.elapsed() < limit) {
+            let run_start = Instant::now();
+            let again = record()?;
+            if again.is_interrupted || again.timeout().is_some() && !is_quick {
+                break;
+            } else if again.failure.is_some() {
+                return Ok(again);
+            }
+            is_quick |= run_start.elapsed() * QUICK < limit;
+        }
+        Ok(plain)
     }
 
     fn run_limited(

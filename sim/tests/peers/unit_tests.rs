@@ -135,6 +135,30 @@ mod with_go {
     }
 
     #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_recorded_run_that_times_out_fails_its_test_only_if_that_repeats() {
+        // A single timeout is all that a frozen machine leaves behind.
+        for (loops, code) in [("run == 1", 0), ("run == 1 || run == 6", 1)] {
+            let folder = lab(&[]);
+            let counter = folder.file("runs");
+            let test = format!(
+                r#"package raft
+                import ("os"; "testing")
+                func TestFlaky2AA(t *testing.T) {{
+                    if os.Getenv("RAFT_SIM_UNRECORDED") != "" {{ return }}
+                    earlier, _ := os.ReadFile({counter:?})
+                    os.WriteFile({counter:?}, append(earlier, 'x'), 0o600)
+                    for run := len(earlier) + 1; {loops}; {{}}
+                }}"#
+            );
+            fs::write(folder.file("raft/flaky_test.go"), test).unwrap();
+            let result = folder.result("check raft --run Flaky --count 1", code);
+            assert_eq!(statuses(&result).contains(&("test/TestFlaky2AA", "new")), code == 1);
+            assert!(fs::read(counter).unwrap().len() > 1);
+        }
+    }
+
+    #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn a_panic_and_an_endless_loop_show_the_students_functions() {
         let panics = (COMMITS_TOO_FAR.0, COMMITS_TOO_FAR.1, "m.Entries[0].Index)");
