@@ -280,6 +280,23 @@ mod with_go {
         }
     }
 
+    /// One would give each seed another run than earlier releases did.
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn the_watchdog_of_blocked_stores_has_no_goroutine_in_virtual_time() {
+        let student = Student::with_raftstore(None, None);
+        let test = r#"package test_raftstore
+            import ("regexp"; "runtime"; "testing")
+            func TestGoroutines2B(t *testing.T) {
+                start(t)
+                stacks := make([]byte, 1<<20)
+                stacks = stacks[:runtime.Stack(stacks, true)]
+                if regexp.MustCompile(`created by .*/seams`).Match(stacks) { t.Fatal(string(stacks)) }
+            }"#;
+        student.write("../kv/test_raftstore/goroutines_test.go", test);
+        student.run("stress", "-run Goroutines2B --seed 1", 0);
+    }
+
     #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_store_that_continues_is_not_blamed() {
@@ -302,8 +319,10 @@ mod with_go {
     fn check_blames_an_advance_that_keeps_the_messages_and_not_itself() {
         let student = Student::with_raftstore(None, None);
         student.replace("rawnode.go", "rn.Raft.msgs = nil", "");
-        let text = student.run("check", "--run quiet|Restart2B --count 1", 1);
-        assert_has(&text, &["HasReady stays true", "rawnode.go:"]);
+        // With `--run`, a check never doubts its start.
+        let result = last_line(&student.run("check", "--part 2B --count 1 --json", 1));
+        assert_has(&result["causes"].to_string(), &["HasReady stays true"]);
+        assert!(!result["ended_early"].to_string().contains("raft-sim is"), "{result}");
     }
 
     #[test]
