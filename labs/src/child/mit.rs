@@ -16,6 +16,7 @@ const FILES: &[(&str, &str)] = embed![
     "mit/clerk.go",
     "mit/cluster.go",
     "mit/network.go",
+    "mit/pauses.go",
     "mit/peer.go",
     "mit/persister.go",
     "mit/service.go",

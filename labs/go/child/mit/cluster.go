@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"testing/synctest"
 	"time"
 
@@ -30,6 +31,7 @@ type cluster struct {
 	services      []serviceSettings
 	applyFields   applyFields
 	asksToInstall bool
+	pause         atomic.Pointer[pause]
 
 	// These are for a key-value lab.
 	takesSnapshots bool
@@ -93,7 +95,7 @@ func (c *cluster) handle(q protocol.Question, a *protocol.Answer) {
 func (c *cluster) hello(peers int, a *protocol.Answer) {
 	a.Hello = &protocol.Hello{
 		Protocol: protocol.Version, MadeBy: "6.5840", Calls: true, RepeatsRequests: true,
-		Snapshots: protocol.HasSnapshots(), Service: true,
+		Snapshots: protocol.HasSnapshots(), Service: true, Pauses: true,
 	}
 	for id := range peers {
 		c.peers, a.Peers = append(c.peers, nil), append(a.Peers, id)
@@ -105,6 +107,7 @@ func (c *cluster) hello(peers int, a *protocol.Answer) {
 	}
 	c.readers, c.services = recorder.NewCluster(peers), make([]serviceSettings, peers)
 	c.applyFields = findApplyFields(makeRaft.Type().In(3).Elem())
+	recorder.BeforeApply = c.beforeApply
 	c.asksToInstall = reflect.TypeFor[*raft.Raft]().Implements(reflect.TypeFor[conditionalInstaller]())
 	if hasStore() {
 		c.helloOfStore(a)
@@ -153,8 +156,12 @@ func (c *cluster) execute(q protocol.Question) error {
 		if p.isUp() {
 			p.service.notify()
 		}
+	case q.Do == "resume":
+		c.resume()
 	case !p.isUp():
 		return fmt.Errorf("peer %d is down", q.Peer)
+	case q.Do == "pause":
+		c.pause.Store(&pause{p, q.Before, make(chan struct{})})
 	case q.Do == "crash":
 		p.crash()
 	case q.Do == "propose":

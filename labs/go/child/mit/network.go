@@ -62,6 +62,7 @@ func clientEnd(pointerType reflect.Type, link any) reflect.Value {
 
 // Call runs in the student's goroutine. For a crashed peer it never returns, so no retry can spin.
 func (l link) Call(method string, args, reply any) bool {
+	l.from.cluster.beforeEncoding(method, reflect.ValueOf(args))
 	codec := &l.from.cluster.codec
 	c := &call{link: l, name: method, method: method[strings.LastIndex(method, ".")+1:], result: make(chan reflect.Value, 1)}
 	c.request = &message{call: c, to: l.to, body: codec.clone(reflect.ValueOf(args)), source: recorder.Here().Source()}

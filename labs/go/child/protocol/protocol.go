@@ -28,6 +28,7 @@ type Question struct {
 	Do, Command string
 	Peer, Peers int
 	Keep        bool
+	Before      string
 
 	DelayUs       int64 `json:"delay_us"`
 	SnapshotEvery int64 `json:"snapshot_every"`
@@ -61,6 +62,7 @@ type Hello struct {
 	Store     string `json:"store,omitempty"`
 
 	RepeatsRequests bool `json:"repeats_requests,omitempty"`
+	Pauses          bool `json:"pauses,omitempty"`
 
 	Transfers   bool `json:"transfers,omitempty"`
 	Members     bool `json:"members,omitempty"`

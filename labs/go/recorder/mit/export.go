@@ -26,8 +26,8 @@ var (
 	Named, Is, IsNumber = recNamed, recIs, recIsNumber
 	Exported, Command   = recExport, recCommand
 
-	// The student's files call these.
-	Mark, Applying = recMark, recApplying
+	// The student's files call this, and Applying.
+	Mark = recMark
 
 	Here, Goroutine       = recHere, recGoroutine
 	Blocked, ServiceWaits = recBlocked, recServiceWaits
@@ -38,7 +38,14 @@ var (
 	// OnMake runs at the start of Make in a key-value lab, and its result at the end. It gets
 	// pointers to Make's channel and to Make's result.
 	OnMake func(me int64, applyChannel, made interface{}) func()
+	// BeforeApply gets each ApplyMsg in the goroutine that is about to send it.
+	BeforeApply = func(message interface{}) {}
 )
+
+func Applying(channel, message interface{}) interface{} {
+	BeforeApply(message)
+	return recApplying(channel, message)
+}
 
 // A ClerkCall takes the place of Call of the tester's Clnt, in the labs since 2025.
 type ClerkCall = func(server, method string, args, reply interface{}) bool

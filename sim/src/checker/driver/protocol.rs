@@ -74,6 +74,11 @@ pub(super) enum Question<'a> {
         delay_us: u64,
         snapshot_every: u64,
     },
+    Pause {
+        peer: u64,
+        before: PauseBefore,
+    },
+    Resume,
     Transfer {
         peer: u64,
         to: u64,
@@ -111,6 +116,16 @@ pub(super) enum Question<'a> {
     Fail {
         id: u64,
     },
+}
+
+/// The step before which the threads of a peer pause.
+#[derive(Clone, Copy, Debug, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum PauseBefore {
+    /// Handing a snapshot to the service.
+    Snapshot,
+    /// Encoding the request of a call.
+    Call,
 }
 
 /// The writes that a program's key-value service knows.
@@ -162,6 +177,8 @@ impl Question<'_> {
             | Self::Request { .. }
             | Self::Return { .. }
             | Self::Fail { .. }
+            | Self::Pause { .. }
+            | Self::Resume
             | Self::Service { .. } => None,
         }
     }
@@ -184,6 +201,8 @@ pub(super) struct Hello {
     pub(super) snapshots: bool,
     /// True if each peer has a service in a thread of its own, which the question `service` sets.
     pub(super) service: bool,
+    /// True if the child knows the questions `pause` and `resume`.
+    pub(super) pauses: bool,
     /// True if the child knows the question `transfer`.
     pub(super) transfers: bool,
     /// True if the child knows the questions `voters`, `add` and `remove`.

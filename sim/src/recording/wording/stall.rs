@@ -356,8 +356,8 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             ),
             say!(
                 style,
-                "how you grant votes: a newer term must clear votedFor, and the log with the later last term wins regardless of length. Also check the election timer: pick a new random timeout each time, and do not reset it when you deny a vote.",
-                "同意投票的地方：更新的任期必须清空 votedFor；最后一个条目任期更大的日志，无论长短都更新。还有选举定时器：每次等待都要重新取随机时长，被拒绝的请求不能重置它。"
+                "how you grant votes: a newer term must clear votedFor, and the log with the later last term wins regardless of length. Also check the election timer: pick a new random timeout each time, and do not reset it when you deny a vote. If requests arrive with old terms, send them in parallel.",
+                "同意投票的地方：更新的任期必须清空 votedFor；最后一个条目任期更大的日志，无论长短都更新。还有选举定时器：每次等待都要重新取随机时长，被拒绝的请求不能重置它。如果请求到达时任期已经过时，请并行发出请求。"
             ),
         ],
         VotesUnanswered => [

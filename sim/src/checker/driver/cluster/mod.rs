@@ -29,7 +29,7 @@ use self::refusals::Refusals;
 pub(super) use self::service::Service;
 use super::awaited::Awaited;
 use super::error::ChildError;
-use super::protocol::{Child, Exchange, Hello, Question};
+use super::protocol::{Child, Exchange, Hello, PauseBefore, Question};
 use crate::network::Network;
 use crate::recording::{Action, Event, stage};
 use crate::scenario::message_filter::{ActiveFilters, FilterAction};
@@ -423,6 +423,15 @@ impl<'a> Cluster<'a> {
         );
         self.break_calls(|_, to| to == id);
         self.offer_waiting(id)
+    }
+
+    /// Stops each thread of a peer that gets to this step, until [`resume`](Self::resume).
+    pub(super) fn pause(&mut self, id: u64, before: PauseBefore) -> Result<(), ChildError> {
+        self.ask(self.now_us, Question::Pause { peer: self.number(id), before }).map(drop)
+    }
+
+    pub(super) fn resume(&mut self) -> Result<(), ChildError> {
+        self.ask(self.now_us, Question::Resume).map(drop)
     }
 
     /// A command that this run has not used yet.

@@ -2,7 +2,9 @@
 
 use super::steps::{HEARTBEAT_US, Halt, ROUND_TRIP_US, Step};
 use crate::checker::driver::cluster::{Cluster, Flight, note};
-use crate::checker::driver::recovery::{expect_progress, expect_progress_since};
+use crate::checker::driver::recovery::{
+    RECOVERY_US, expect_leader_now, expect_progress, expect_progress_since,
+};
 use crate::recording::MessageType::{Append, Heartbeat, PreVoteResponse, Vote, VoteResponse};
 use crate::scenario::message_filter::FilterAction;
 
@@ -171,6 +173,27 @@ pub(super) fn deaf_leader_of_five(cluster: &mut Cluster<'_>) -> Step {
     );
     cluster.lose(move |it| it.to == old || (it.from == old && it.message.term != Some(old_term)));
     Ok(expect_progress(cluster, &rest)?)
+}
+
+/// The first and the last peer are slow, so a candidate that asks one after the other waits in
+/// either order.
+pub(super) fn slow_voters(cluster: &mut Cluster<'_>) -> Step {
+    const SLOW: [u64; 2] = [1, 5];
+    /// A call is held for one to two such periods. With its failure, that is within labrpc's 7 s.
+    const CALL_US: u64 = 2_500_000;
+    SLOW.into_iter().try_for_each(|peer| cluster.crash(peer))?;
+    cluster.note("Calls to n1 and n5 take seconds to fail. The other three are a majority.");
+    cluster.hold(|flight| SLOW.contains(&flight.to));
+    let (since_us, others) = (cluster.now_us, [2, 3, 4]);
+    while cluster.now_us < since_us + RECOVERY_US && cluster.leader_among(&others).is_none() {
+        let newest = cluster.held().map(|it| it.id).max();
+        cluster.run_until(CALL_US, |it| it.leader_among(&others))?;
+        cluster.discard(|it| Some(it.id) <= newest);
+    }
+    expect_leader_now(cluster, &others, since_us);
+    cluster.discard(|_| true);
+    cluster.gate = None;
+    Ok(())
 }
 
 pub(super) fn even_split(cluster: &mut Cluster<'_>) -> Step {

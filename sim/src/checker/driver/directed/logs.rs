@@ -3,6 +3,7 @@
 use super::steps::{HEARTBEAT_US, Halt, Step};
 use crate::checker::driver::awaited::Awaited;
 use crate::checker::driver::cluster::{Cluster, Flight, Service, note};
+use crate::checker::driver::protocol::PauseBefore;
 use crate::recording::MessageType::AppendResponse;
 use crate::recording::{Action, stage};
 
@@ -227,6 +228,23 @@ pub(super) fn append_of_old_term(cluster: &mut Cluster<'_>) -> Step {
     let others @ [_, follower] = cluster.await_leader([second, third])?;
     cluster.commit(others)?;
     cluster.restart_into_held(follower)
+}
+
+pub(super) fn paused_before_call(cluster: &mut Cluster<'_>) -> Step {
+    let peers @ [old, second, third] = cluster.await_leader([1, 2, 3])?;
+    cluster.commit(peers)?;
+    cluster.note(&format!("The calls of n{old} are paused before they encode their requests."));
+    cluster.pause(old, PauseBefore::Call)?;
+    // A second entry could move the log to new memory.
+    cluster.write(old, 1)?;
+    // Its replies are no calls, so it can follow the next leader, which overwrites that entry.
+    let overwritten =
+        cluster.await_leader([second, third]).and_then(|[leader, _]| cluster.commit([leader, old]));
+    if !matches!(overwritten, Err(Halt::Child(_))) {
+        cluster.note("The calls resume.");
+        cluster.resume()?;
+    }
+    overwritten
 }
 
 /// Every other scenario repeats its last command, which would wake a Raft that has lost a signal.

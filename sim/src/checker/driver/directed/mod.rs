@@ -15,8 +15,8 @@ mod store;
 mod table;
 
 use self::Feature::{
-    Commands, EmptyPeer, LeaderOfTwo, Members, Repeats, Restarts, Service, Snapshots, Store,
-    Transfers,
+    Calls, Commands, EmptyPeer, LeaderOfTwo, Members, Pauses, Repeats, Restarts, Service,
+    Snapshots, Store, Transfers,
 };
 use self::steps::{Halt, Step};
 use super::awaited::Awaited;
@@ -34,6 +34,10 @@ pub enum Feature {
     Restarts,
     /// A request can arrive more than once.
     Repeats,
+    /// Its messages are calls, for whose replies a thread waits.
+    Calls,
+    /// It can pause the threads of a peer.
+    Pauses,
     /// Its peers take snapshots.
     Snapshots,
     /// Its peers have services that can be slow.
@@ -51,10 +55,12 @@ pub enum Feature {
 }
 
 impl Feature {
-    pub(super) const ALL: [Self; 10] = [
+    pub(super) const ALL: [Self; 12] = [
         Commands,
         Restarts,
         Repeats,
+        Calls,
+        Pauses,
         Snapshots,
         Service,
         Transfers,
@@ -69,6 +75,8 @@ impl Feature {
             Commands => hello.has_commands(),
             Restarts => hello.has_restarts(),
             Repeats => hello.has_repeats(),
+            Calls => hello.calls,
+            Pauses => hello.pauses,
             Snapshots => hello.snapshots,
             Service => hello.service,
             Transfers => hello.transfers,

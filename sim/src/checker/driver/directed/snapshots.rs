@@ -4,6 +4,7 @@ use super::elections::{FIRST, SECOND, VOTER, hold_two_requests};
 use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
 use crate::checker::driver::awaited::Awaited;
 use crate::checker::driver::cluster::{Cluster, Flight, Service, note};
+use crate::checker::driver::protocol::PauseBefore;
 use crate::checker::driver::recovery::expect_progress;
 use crate::recording::MessageType::{AppendResponse, Snapshot, SnapshotResponse, Vote};
 
@@ -403,6 +404,28 @@ pub(super) fn two_waiting(cluster: &mut Cluster<'_>) -> Step {
     }
     cluster.note(&format!("The service on n{follower} resumes."));
     cluster.set_service(follower, Service::default())?;
+    cluster.expect_all()
+}
+
+/// Only one thread pauses, so another may apply the next entry first. A busy service would not show
+/// that, because a channel serves its senders in order.
+pub(super) fn paused_before_apply(cluster: &mut Cluster<'_>) -> Step {
+    let peers @ [leader, follower, _] = cluster.begin_with_entries()?;
+    cluster.leave_behind(peers)?;
+    cluster.hold(|flight| flight.is(&Snapshot));
+    cluster.start(follower)?;
+    cluster.await_held_snapshot()?;
+    cluster.note(&format!(
+        "The thread of n{follower} that hands the snapshot to the service is paused."
+    ));
+    cluster.pause(follower, PauseBefore::Snapshot)?;
+    cluster.gate = None;
+    cluster.release(|_| true);
+    cluster.await_replies()?;
+    cluster.write(leader, 1)?;
+    cluster.run_for(3 * HEARTBEAT_US)?;
+    cluster.note("The thread resumes.");
+    cluster.resume()?;
     cluster.expect_all()
 }
 

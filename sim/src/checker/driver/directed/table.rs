@@ -138,6 +138,13 @@ pub(super) const TABLE: &[Directed] = &[
         script: refused_requests::laggard,
     },
     Directed {
+        name: "slow-voters",
+        about: "Three of five peers must elect a leader while calls to the others fail slowly.",
+        peers: 5,
+        needs: &[Calls],
+        script: elections::slow_voters,
+    },
+    Directed {
         name: "old-vote-request",
         about: "A peer learns a term from its leader, gets a stale RequestVote, and restarts.",
         peers: 3,
@@ -178,6 +185,13 @@ pub(super) const TABLE: &[Directed] = &[
         peers: 5,
         needs: &[Commands],
         script: logs::unequal_logs,
+    },
+    Directed {
+        name: "paused-call",
+        about: "A leader's entry is overwritten before its AppendEntries is encoded.",
+        peers: 3,
+        needs: &[Commands, Pauses],
+        script: logs::paused_before_call,
     },
     Directed {
         name: "snapshot-install",
@@ -304,6 +318,13 @@ pub(super) const TABLE: &[Directed] = &[
         peers: 3,
         needs: &[Snapshots, Service],
         script: snapshots::two_waiting,
+    },
+    Directed {
+        name: "paused-snapshot",
+        about: "An entry is committed while a thread is about to apply the snapshot before it.",
+        peers: 3,
+        needs: &[Snapshots, Pauses],
+        script: snapshots::paused_before_apply,
     },
     Directed {
         name: "transfer",
