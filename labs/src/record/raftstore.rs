@@ -38,7 +38,7 @@ struct OwnTest {
 }
 
 #[rustfmt::skip]
-const OWN_TESTS: [OwnTest; 2] = [
+const OWN_TESTS: [OwnTest; 3] = [
     OwnTest {
         file: "old_leader_test",
         text: include_str!("../../go/raftstore/old_leader_test.go"),
@@ -46,6 +46,17 @@ const OWN_TESTS: [OwnTest; 2] = [
         calls: &[
             ("NewTestCluster", 2), ("MustPut", 2), ("GetRegion", 1), ("LeaderOfRegion", 1),
             ("NewGetCfCmd", 2), ("NewSnapCmd", 0), ("NewRequest", 3), ("CallCommand", 2),
+        ],
+    },
+    OwnTest {
+        file: "leader_change_test",
+        text: include_str!("../../go/raftstore/leader_change_test.go"),
+        situation: "changing the leader during a request",
+        // It uses the filter of the first test, and so needs all calls of that one.
+        calls: &[
+            ("NewTestCluster", 2), ("MustPut", 2), ("GetRegion", 1), ("LeaderOfRegion", 1),
+            ("NewGetCfCmd", 2), ("NewSnapCmd", 0), ("NewRequest", 3), ("CallCommand", 2),
+            ("NewPutCfCmd", 3), ("Request", 3), ("ClearFilters", 0), ("StopServer", 1),
         ],
     },
     OwnTest {
