@@ -39,7 +39,7 @@ pub(crate) fn add_raftstore(mistake: Option<&str>, to: &Path) {
     }
 }
 
-/// Adds the tests of `more-tests` for `mit`, `tinykv` or `raftstore` to a copy.
+/// Adds the tests of `more-tests` for `mit` or `tinykv` to a copy.
 #[allow(dead_code, reason = "only some test programs need them")]
 pub(crate) fn add_more_tests(lab: &str, to: &Path) {
     copy_folder(&lab_folder("more-tests").join(lab), to);

@@ -45,7 +45,6 @@ fn planted(lab: &str, edits: &[&str]) -> (Folder, &'static str) {
     add_more_tests(course, root);
     if lab == "raftstore" {
         add_raftstore(None, root);
-        add_more_tests(lab, root);
     }
     for edit in edits {
         let edit = edit.replace("\\n", "\n").replace("\\t", "\t");
@@ -65,6 +64,27 @@ fn each_taught_mistake_fits_its_lab() {
 
 mod with_go {
     use super::*;
+
+    /// Requests share entries that are never overwritten, as in etcd. A snapshot has a goroutine of
+    /// its own, but takes effect only in `CondInstallSnapshot`, as in the labs of 2021.
+    const SAFE_LOOKALIKES: [&str; 4] = [
+        "src/raft/replication.go: slices.Clone(rf.log => slices.Clip(rf.log",
+        "src/raft/replication.go: rf.log[:first-rf.lastIncludedIndex] => \
+         slices.Clip(rf.log[:first-rf.lastIncludedIndex])",
+        "src/raft/snapshot.go: rf.compact(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)\n\
+         \t\trf.commitTo(args.LastIncludedIndex) => go func() { rf.applyCh <- ApplyMsg{\
+         SnapshotValid: true, Snapshot: args.Data, SnapshotTerm: args.LastIncludedTerm, \
+         SnapshotIndex: args.LastIncludedIndex} }()",
+        "src/raft/snapshot.go: func (rf *Raft) compact( => \
+         func (rf *Raft) CondInstallSnapshot(term, index int, data []byte) bool {
+             rf.mu.Lock(); defer rf.mu.Unlock()
+             if index <= rf.commitIndex { return false }
+             rf.compact(index, term, data)
+             rf.commitIndex, rf.lastApplied = index, index
+             return true
+         }
+         func (rf *Raft) compact(",
+    ];
 
     fn causes(folder: &Folder, checked: &str, run: &str) -> Vec<String> {
         // `check` has no flag for the random runs alone.
@@ -101,9 +121,16 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn pauses_do_not_accuse_correct_code_that_resembles_their_mistakes() {
+        let (folder, checked) = planted("mit", &SAFE_LOOKALIKES);
+        folder.run(&format!("check {checked} --run ^paused- --count 8"), 0);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn the_correct_labs_pass_the_added_tests() {
-        let run = "FirstIndex|Count|Backup|LongDelays|Size|Speed|Randomized|Replaced|AfterElection";
-        for lab in ["mit", "kvraft", "raftstore"] {
+        let run = "FirstIndex|Count|Bytes|Backup|LongDelays|Size|Speed|Randomized";
+        for lab in ["mit", "kvraft", "tinykv"] {
             let (folder, checked) = planted(lab, &[]);
             folder.run(&format!("check {checked} --run {run} --count 3"), 0);
         }

@@ -63,6 +63,7 @@ type Network struct {
 	endCh       chan reqMsg
 	done        chan struct{}
 	count       atomic.Int32
+	bytes       atomic.Int64
 	longDelays  atomic.Bool
 }
 
@@ -81,6 +82,8 @@ func MakeNetwork() *Network {
 func (rn *Network) Cleanup() { close(rn.done) }
 
 func (rn *Network) GetTotalCount() int { return int(rn.count.Load()) }
+
+func (rn *Network) GetTotalBytes() int64 { return rn.bytes.Load() }
 
 func (rn *Network) LongDelays(yes bool) { rn.longDelays.Store(yes) }
 
@@ -135,6 +138,7 @@ func (rn *Network) processReq(req reqMsg) {
 	var answer replyMsg
 	server := rn.reachable(req.endname)
 	rn.count.Add(1)
+	rn.bytes.Add(int64(len(req.args)))
 	time.Sleep(latency)
 	if server == nil && rn.longDelays.Load() {
 		time.Sleep(longDelay)

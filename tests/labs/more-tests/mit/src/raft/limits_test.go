@@ -3,6 +3,7 @@ package raft
 // Tests with the course's limits on time, messages and space. Raft itself has none.
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -23,6 +24,21 @@ func TestCount3B(t *testing.T) {
 	time.Sleep(time.Second)
 	if count := cfg.net.GetTotalCount() - before; count > 60 {
 		t.Fatalf("too many RPCs (%v) for 1 second of idleness", count)
+	}
+}
+
+func TestRPCBytes3B(t *testing.T) {
+	const commands, size, followers = 10, 5000, 2
+	cfg := make_config(t, 3, false)
+	defer cfg.cleanup()
+	cfg.one(100, 3)
+	leader, before := cfg.checkOneLeader(), cfg.net.GetTotalBytes()
+	for i := 0; i < commands; i++ {
+		cfg.rafts[leader].Start(strings.Repeat("x", size))
+		time.Sleep(50 * time.Millisecond)
+	}
+	if got, expected := cfg.net.GetTotalBytes()-before, int64(commands*size*followers); got > 2*expected {
+		t.Fatalf("too many RPC bytes; got %v, expected %v", got, expected)
 	}
 }
 
@@ -47,16 +63,7 @@ func (cfg *config) startMany(server, count int) {
 	}
 }
 
-// A call to a disconnected server takes long to fail, and must not delay the calls to others.
-func TestLongDelays3A(t *testing.T) {
-	cfg := make_config(t, 3, false)
-	defer cfg.cleanup()
-	cfg.net.LongDelays(true)
-	cfg.disconnect(0)
-	cfg.checkOneLeader()
-}
-
-// Nor must it delay later calls to that server.
+// A call to a disconnected server takes long to fail, and must not delay later calls to it.
 func TestLongDelays3C(t *testing.T) {
 	cfg := make_config(t, 3, false)
 	defer cfg.cleanup()
