@@ -53,12 +53,16 @@ func TestRaftSimReplacedWrite2B(t *testing.T) {
 	cluster, region, leader := recStartWithKey(key)
 	defer cluster.Shutdown()
 
-	cluster.AddFilter(recIsolation{leader.StoreId})
 	keys := [][]byte{[]byte("a"), []byte("b")}
+	for _, key := range keys {
+		cluster.MustPut(key, []byte("old"))
+	}
+	cluster.AddFilter(recIsolation{leader.StoreId})
 	var writes []chan *raft_cmdpb.RaftCmdResponse
 	for _, key := range keys {
 		writes = append(writes, recBegin(cluster, region, leader, NewPutCfCmd("default", key, []byte("written"))))
 	}
+	time.Sleep(50 * time.Millisecond) // for these writes to take the first indexes
 	cluster.MustPut(key, []byte("new"))
 	cluster.ClearFilters()
 	for i, write := range writes {
@@ -69,6 +73,10 @@ func TestRaftSimReplacedWrite2B(t *testing.T) {
 		if recLacksValue(response, "written") {
 			t.Fatal("get wrong value: a deposed leader acknowledged a Put whose entry was overwritten. Match a proposal by its index and its term")
 		}
+	}
+	// The log must pass every index that the old leader has proposed, also for retries of MustPut.
+	for i := 0; i < 10; i++ {
+		cluster.MustPut(key, []byte("new"))
 	}
 	// Its old proposals must not keep it from answering when it leads again.
 	cluster.AddFilter(recOnlyLeader{leader.StoreId})

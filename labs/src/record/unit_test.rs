@@ -77,12 +77,12 @@ impl Recorder {
         };
         // A loop by chance comes again, unlike a frozen machine. A quick run rules out the recorder.
         let (start, mut is_quick) = (Instant::now(), false);
-        for _ in (0..TRIES).take_while(|_| start.elapsed() < limit) {
+        while start.elapsed() < limit {
             let run_start = Instant::now();
             let again = record()?;
-            if again.is_interrupted || again.timeout().is_some() && !is_quick {
+            if again.timeout().is_some() && !is_quick {
                 break;
-            } else if again.failure.is_some() {
+            } else if again.is_interrupted || again.failure.is_some() {
                 return Ok(again);
             }
             is_quick |= run_start.elapsed() * QUICK < limit;
