@@ -18,7 +18,7 @@ impl Dice {
     }
 
     fn pick<T: Copy>(&mut self, all: &[T]) -> T {
-        all[self.below(all.len() as u64) as usize]
+        all[usize::try_from(self.below(all.len() as u64)).unwrap()]
     }
 
     fn maybe<T: Copy>(&mut self, all: &[T]) -> Option<T> {

@@ -6,16 +6,21 @@ use crate::model::narration::{Awaited, Fate, Outlook, Reception};
 
 impl Lang {
     #[rustfmt::skip]
+    fn join_waits(self, peer: u64, awaits: &Awaited) -> String {
+        match awaits {
+            Awaited::Machine => say!(self, "Peer {peer} cannot join while it does not run.", "节点 {peer} 没有运行，无法完成加入。"),
+            Awaited::Leader => say!(self, "Peer {peer} cannot join until a leader is at work.", "要等到有领导者在工作，节点 {peer} 才能加入。"),
+            Awaited::Majority { leader, .. } => say!(self, "Peer {peer} cannot join while leader {leader} reaches no majority.", "领导者 {leader} 联系不到多数派，节点 {peer} 无法加入。"),
+            Awaited::Link { leader } => say!(self, "Peer {peer} cannot join while it is cut off from leader {leader}.", "节点 {peer} 与领导者 {leader} 不通，无法完成加入。"),
+            Awaited::Commit { .. } => say!(self, "Peer {peer} becomes a learner when that change is committed.", "这项变更提交后，节点 {peer} 成为学习者。"),
+            Awaited::CatchingUp { .. } => say!(self, "Peer {peer} is promoted when it has caught up.", "节点 {peer} 追上日志后会被提升。"),
+        }
+    }
+
+    #[rustfmt::skip]
     pub(super) fn outlook(self, claim: &Outlook) -> String {
         match claim {
-            Outlook::Join { peer, awaits } => match awaits {
-                Awaited::Machine => say!(self, "Peer {peer} cannot join while it does not run.", "节点 {peer} 没有运行，无法完成加入。"),
-                Awaited::Leader => say!(self, "Peer {peer} cannot join until a leader is at work.", "要等到有领导者在工作，节点 {peer} 才能加入。"),
-                Awaited::Majority { leader, .. } => say!(self, "Peer {peer} cannot join while leader {leader} reaches no majority.", "领导者 {leader} 联系不到多数派，节点 {peer} 无法加入。"),
-                Awaited::Link { leader } => say!(self, "Peer {peer} cannot join while it is cut off from leader {leader}.", "节点 {peer} 与领导者 {leader} 不通，无法完成加入。"),
-                Awaited::Commit { .. } => say!(self, "Peer {peer} becomes a learner when that change is committed.", "这项变更提交后，节点 {peer} 成为学习者。"),
-                Awaited::CatchingUp { .. } => say!(self, "Peer {peer} is promoted when it has caught up.", "节点 {peer} 追上日志后会被提升。"),
-            },
+            Outlook::Join { peer, awaits } => self.join_waits(*peer, awaits),
             Outlook::Leaders(leaders) => match leaders[..] {
                 [] => say!(self, "Nobody leads.", "现在没有领导者。"),
                 [(peer, term)] => say!(self, "Peer {peer} leads term {term}.", "节点 {peer} 是任期 {term} 的领导者。"),

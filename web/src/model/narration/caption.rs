@@ -85,8 +85,11 @@ impl Caption {
     pub(super) fn with_obstacle(mut self, world: &World) -> Self {
         let is_said = self.why.first().is_some_and(|why| match why {
             Claim::Outlook(Outlook::LeaderReaches { count, .. }) => !count.is_majority,
-            Claim::Outlook(Outlook::Join { awaits: Awaited::Majority { .. }, .. }) => true,
-            Claim::Outlook(Outlook::NoMajority | Outlook::CandidateReaches { .. }) => true,
+            Claim::Outlook(
+                Outlook::NoMajority
+                | Outlook::CandidateReaches { .. }
+                | Outlook::Join { awaits: Awaited::Majority { .. }, .. },
+            ) => true,
             _ => false,
         });
         if !is_said && world.recording().is_none() && Outlook::has_only_minorities(world) {
