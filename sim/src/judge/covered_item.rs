@@ -51,7 +51,8 @@ impl CoveredItem {
     pub fn required(classes: &[FaultClass]) -> Vec<Self> {
         let faults = classes.iter().copied().map(Self::Fault);
         let usual = NemesisSettings::default().classes;
-        if !usual.iter().all(|class| classes.contains(class)) {
+        // No other item depends on operations, and parts of sweeps before 0.8.0 lack them.
+        if !usual.iter().all(|class| class.is_operation() || classes.contains(class)) {
             return faults.collect();
         }
         let rules = RuleOutcome::ALL.into_iter().filter(|rule| rule.out_of_reach().is_none());
