@@ -136,6 +136,13 @@ impl Elections {
             MessageType::MsgRequestPreVote => true,
             _ => return None,
         };
+        // A voter with a bug may compare the logs wrongly, and report what it has compared.
+        let own = world.node(request.to).and_then(|node| node.peer()?.raft().log().last_id().ok());
+        let is_behind =
+            own.is_some_and(|own| (own.term, own.index) <= (message.log_term, message.index));
+        if objection == Objection::NewerLog && is_behind {
+            return None;
+        }
         let (candidate, term) = (request.from, message.term);
         let campaign = self.latest(candidate)?;
         if (campaign.term, campaign.is_pre_vote, campaign.is_won) != (term, is_pre_vote, false) {

@@ -357,7 +357,8 @@ impl Oracle {
                 |index| disk.raft.get_message::<Entry>(&key_layout::raft_log(1, index)).ok()?;
             let state = disk.raft.get_message::<RaftLocalState>(&key_layout::raft_state(1));
             let end = state.ok().flatten().map_or(0, |state| state.last_index);
-            let entries = (before.commit + 1..=end).map_while(stored);
+            // A torn write can leave gaps.
+            let entries = (before.commit + 1..=end).filter_map(stored);
             ledger.holders.extend(entries.map(|it| (peer, (it.index, it.term))));
             if let HappeningKind::Committed { last, .. } = *happening {
                 let older =

@@ -170,6 +170,8 @@ impl Oracle {
     pub(super) fn check_panels(&mut self, panels: &Panels) {
         let (voters, learners) = self.configuration();
         let members = voters.len() + learners;
+        // The oracle cannot open a torn disk, which may be the only one.
+        let members = if members == 0 { panels.header.peers } else { members };
         self.note("the header counts the members", panels.header.peers == members, &panels.header);
         for (id, about) in &panels.entries {
             let is_committed = self.ledger.committed.contains(&(id.index, id.term));
