@@ -2,18 +2,10 @@
 //! any version.
 
 pub use crate::bugs::table::{bug_explanation, bug_mistake};
+pub use crate::checker::driver::directed::{Feature, all_scenarios};
 #[cfg(not(target_arch = "wasm32"))]
 pub use crate::checker::driver::process::system as process_group;
-#[cfg(not(target_arch = "wasm32"))]
-pub use crate::checker::driver::{
-    check::{announced_stage, scenarios_for},
-    process::{at_stage, repeat_run, shrink_keeping},
-};
-pub use crate::checker::driver::{
-    directed::{Feature, all_scenarios, is_only_for_tasks, needs_of},
-    replay::{ReplayDifference, program_of, verify_answers},
-    run::features_of,
-};
+pub use crate::checker::driver::replay::ReplayDifference;
 pub use crate::input::colour::without_colours;
 pub use crate::invariants::row::{
     CheckTiming, Citation, InvariantGroup, InvariantKind, InvariantRow,
@@ -21,62 +13,35 @@ pub use crate::invariants::row::{
 pub use crate::judge::late_moment::{
     is_late_moment, moment_after, shrink_to_moment, watch_to_moment,
 };
-pub use crate::log_import::doubts::{
-    doubts_about, is_arrival_assumed, lines_understood, log_lines_of,
-};
 pub use crate::log_import::etcd_sentences::is_etcd_log;
 pub use crate::log_import::pattern::event_names;
 pub use crate::log_import::patterns::with_mark_in;
-pub use crate::log_import::plain_log::translate as translate_logs;
 pub use crate::log_import::proposal::{draft_pattern, is_proposal_comment, propose_patterns};
 pub use crate::log_import::runs::{Run, runs_in};
 pub use crate::log_import::template::placeholder_names;
-pub use crate::recording::assertion::{
-    AssertionFact, AssertionFactKind, FailedAssertion, failed_assertion,
-};
-pub use crate::recording::cleared_vote::{ClearedVote, cleared_vote};
-pub use crate::recording::clients::browse::{
-    CallEnd, LogIndexes, RequestCall, calls_of, is_about_clients, peer_behind, requests_in,
-    tied_request,
-};
-pub use crate::recording::clients::history::history_of;
-pub use crate::recording::clients::{
-    Cause, ClientFinding, RequestEntry, Server, TiedRequest, client_finding,
-};
-pub use crate::recording::coverage::{Coverage, Met, coverage_of};
-pub use crate::recording::facts::{
-    Panic, expect_only_elections, package_of, panic_in, stage_of, stall_in,
-};
-pub use crate::recording::harm::{
-    is_about_stall, is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,
-};
+pub use crate::recording::assertion::{AssertionFact, AssertionFactKind, FailedAssertion};
+pub use crate::recording::cleared_vote::ClearedVote;
+pub use crate::recording::clients::browse::{CallEnd, LogIndexes, RequestCall};
+pub use crate::recording::clients::{Cause, ClientFinding, RequestEntry, Server, TiedRequest};
+pub use crate::recording::coverage::{Coverage, Met};
+pub use crate::recording::facts::Panic;
 pub use crate::recording::peer_name::{Notation, PeerName};
-pub use crate::recording::raftstore::{
-    RaftstoreFinding, RaftstoreRule, last_timeout, raftstore_findings, region_of,
-};
-pub use crate::recording::reaction::{Reaction, RecordedInput, inputs_of, reaction_of};
+pub use crate::recording::raftstore::{RaftstoreFinding, RaftstoreRule};
+pub use crate::recording::reaction::{Reaction, RecordedInput};
 pub use crate::recording::read::read_recorded;
 pub use crate::recording::ready::{PhaseWork, RecordedDisk, RecordedPhase, RecordedReady};
-pub use crate::recording::source::{Quote, add_quotes, quotes_of};
+pub use crate::recording::source::Quote;
 pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
-pub use crate::recording::steps::{Step, last_steps, step_of_fact};
-pub use crate::recording::wording::advice::{advice_after_facts, advice_on};
-pub use crate::recording::wording::clients::blame_for;
-pub use crate::recording::wording::coverage::caution_on;
-pub use crate::recording::wording::facts::{QuotedFact, quoted_facts};
+pub use crate::recording::steps::Step;
+pub use crate::recording::wording::facts::QuotedFact;
 pub use crate::recording::wording::stall::{Explanation, quoted_action};
-pub use crate::recording::write::first_line_opening_at;
-pub use crate::recording::wrong_message::{MessageRule, WrongMessage, stage_of_broken_task};
+pub use crate::recording::wrong_message::{MessageRule, WrongMessage};
 pub use crate::scenario::LATEST_SCENARIO_VERSION;
 use crate::scenario::Scenario;
 pub use crate::search::run_verdict::PlayedRun;
-pub use crate::timeline::branching::restore_branches;
-pub use crate::timeline::gesture::{apply_gesture, gesture_around};
-pub use crate::timeline::reported::{ReportedViolation, report_violation, reported_violations};
-pub use crate::world::checks::answers::compare_answers_if_buggy;
-pub use crate::world::client::{Attempts, PeerReply, Proposal, ReplyKind, ServedRead, attempts_of};
-pub use crate::world::observer::{Observer, observer_of, set_observer};
-pub use crate::world::requests::{committed_term, rules_out};
+pub use crate::timeline::reported::ReportedViolation;
+pub use crate::world::client::{Attempts, PeerReply, Proposal, ReplyKind, ServedRead};
+pub use crate::world::observer::Observer;
 
 /// The output of `go test`.
 pub mod go_test {
@@ -85,8 +50,7 @@ pub mod go_test {
 
 /// The inside of a simulated peer: its last `Ready`, and the world between the phases of one.
 pub mod inside {
-    pub use crate::timeline::phases::{AtPosition, crash_at_position, world_at_position};
-    pub use crate::world::breakpoint::{disk_contents, ready_loop};
+    pub use crate::timeline::phases::{AtPosition, crash_at_position};
     pub use crate::world::hardware::node::REGION;
     pub use crate::world::ready_loop::changes::{Change, Effect, Field};
     pub use crate::world::ready_loop::summary::{
@@ -129,7 +93,7 @@ pub mod stages {
     #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
     pub use crate::checker::driver::javascript::quickjs::QuickJs;
     pub use crate::checker::driver::javascript::{
-        CODE_BYTES_MAX, Engine, FILE, LIMITS, Limits, Script, StartEngine, runtime, with_sources,
+        CODE_BYTES_MAX, Engine, FILE, LIMITS, Limits, Script, StartEngine, runtime,
     };
     pub use crate::checker::driver::stages::job::{Job, JobUpdate, do_job, outcome_of};
     pub use crate::checker::driver::stages::live::{LIVE_PEERS, LIVE_US_MAX};

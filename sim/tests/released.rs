@@ -7,7 +7,6 @@ use std::process::Command;
 
 use raft_sim::internal::RaftstoreRule::SentBeforeSaved;
 use raft_sim::internal::verdict::Cause;
-use raft_sim::internal::{failed_assertion, raftstore_findings};
 use raft_sim::linearizability::{Verdict, check, read_history, write_history};
 use raft_sim::recording::Recording;
 use raft_sim::sharing::trace::{TraceError, verify};
@@ -215,10 +214,10 @@ fn the_recordings_of_check_are_read_whole_and_show_their_causes() {
         let (answers, out) = (format!("../0.7.0/{name}.answers"), tempfile::tempdir().unwrap());
         output(&["peers", "--replay", &answers, "--out", out.path().to_str().unwrap()], 1);
     }
-    let assertion = failed_assertion(&read("test.TestUnitCommit2AB")).unwrap();
+    let assertion = read("test.TestUnitCommit2AB").failed_assertion().unwrap();
     assert_eq!((assertion.peer, assertion.facts.len()), (1, 6));
     let raftstore = read("raftstore");
-    let finding = &raftstore_findings(&raftstore)[0];
+    let finding = &raftstore.raftstore_findings()[0];
     let phase = finding.phase.map(|(ready, position)| (ready.number, position));
     assert_eq!((finding.rule, finding.peer, phase), (SentBeforeSaved, Some(3), Some((1, 0))));
 }

@@ -4,10 +4,7 @@ use raft_labs::{is_of_tester, label_of};
 use raft_sim::TextStyle;
 use raft_sim::internal::go_test::{accesses_of_race, first_message, first_own_line, function_in};
 use raft_sim::internal::verdict::{Cause, Harm, Signature};
-use raft_sim::internal::{
-    FailedAssertion, Quote, advice_after_facts, blame_for, failed_assertion, quoted_facts,
-    raftstore_findings, stall_in,
-};
+use raft_sim::internal::{FailedAssertion, Quote};
 use raft_sim::recording::Recording;
 
 use crate::findings::request_lines;
@@ -44,7 +41,7 @@ impl Excerpt {
             assertion: None,
         };
         if recording.and_then(|it| excerpt.add_explanation(it)).is_none() {
-            excerpt.assertion = recording.and_then(failed_assertion);
+            excerpt.assertion = recording.and_then(Recording::failed_assertion);
             match cause.signature {
                 Signature::Race(_) => excerpt.add_accesses(failure),
                 Signature::Message(_) | Signature::UnitTest(_) => excerpt.add_message(failure),
@@ -57,10 +54,10 @@ impl Excerpt {
     /// Adds the facts and the advice that a recording has for the cause. None if it has none.
     fn add_explanation(&mut self, recording: &Recording) -> Option<()> {
         let timed = |at_us, fact: &str| format!("{}  {fact}", recording.time(at_us, STYLE));
-        match (&self.cause.signature, self.cause.harm, stall_in(recording)) {
+        match (&self.cause.signature, self.cause.harm, recording.stall()) {
             (Signature::Raftstore(rule), ..) => {
                 let finding =
-                    raftstore_findings(recording).into_iter().find(|it| it.rule == *rule)?;
+                    recording.raftstore_findings().into_iter().find(|it| it.rule == *rule)?;
                 self.facts.push(timed(finding.moment.at_us, finding.facts));
                 self.advice = Some(rule.advice(STYLE).into());
             }
@@ -72,13 +69,13 @@ impl Excerpt {
             }
             _ => {
                 let finding = recording.findings().get(self.cause.finding?)?;
-                for fact in quoted_facts(recording, finding) {
+                for fact in recording.quoted_facts(finding) {
                     self.facts.push(timed(fact.at_us, &fact.with_place()));
                     self.quotes.extend(fact.quote);
                 }
                 self.background = request_lines(recording, finding);
-                self.background.extend(blame_for(recording, finding, STYLE).map(String::from));
-                self.advice = Some(advice_after_facts(recording, finding));
+                self.background.extend(recording.blame_for(finding, STYLE).map(String::from));
+                self.advice = Some(recording.advice_after_facts(finding));
             }
         }
         Some(())

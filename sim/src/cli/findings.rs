@@ -3,10 +3,7 @@
 use raft_sim::internal::verdict::{Cause, Signature, Verdict};
 use raft_sim::internal::{
     AssertionFact, ClientFinding, Coverage, FailedAssertion, Panic, Quote, QuotedFact,
-    RaftstoreFinding, RowStatus, Stall, StallRow, TiedRequest, advice_after_facts, advice_on,
-    blame_for, caution_on, cleared_vote, client_finding, coverage_of, failed_assertion,
-    last_timeout, main_finding, package_of, panic_in, quoted_action, quoted_facts, quotes_of,
-    raftstore_findings, region_of, stage_of_broken_task, stall_in,
+    RaftstoreFinding, RowStatus, Stall, StallRow, TiedRequest, quoted_action,
 };
 use raft_sim::recording::{Finding, Recording, Symptom};
 use raft_sim::{Invariant, TextStyle};
@@ -23,7 +20,7 @@ const INDENT: &str = "            ";
 /// findings in a line each. Also prints which parts of the file were left out.
 pub(crate) fn say(recording: &Recording, cause: Option<&Cause>, out: &Output) {
     let findings = recording.findings();
-    if let Some(failed) = failed_assertion(recording) {
+    if let Some(failed) = recording.failed_assertion() {
         let (time, message) =
             (recording.time(failed.moment.at_us, STYLE), failed.message.lines().next());
         let text = format!("The test first fails at {time}: {}", message.unwrap_or_default());
@@ -31,21 +28,21 @@ pub(crate) fn say(recording: &Recording, cause: Option<&Cause>, out: &Output) {
         failed.quote.iter().for_each(|quote| say_quote(quote, out));
         assertion::lines(&failed, usize::MAX).iter().for_each(|line| out.say(line));
     }
-    if let Some(region) = region_of(recording) {
+    if let Some(region) = recording.region() {
         out.say(&format!("In region {region} (peers are numbered by store ID):"));
     }
-    for finding in raftstore_findings(recording) {
+    for finding in recording.raftstore_findings() {
         let is_in_full = cause.is_none_or(|it| it.signature == Signature::Raftstore(finding.rule));
         say_raftstore_finding(recording, &finding, is_in_full, out);
     }
     let in_full = match cause {
         Some(cause) => cause.finding.and_then(|position| findings.get(position)),
-        None => main_finding(recording),
+        None => recording.main_finding(),
     };
     let is_of_safety = in_full.is_some_and(|it| {
-        !it.violation.invariant.is_liveness() || stage_of_broken_task(recording, it).is_some()
+        !it.violation.invariant.is_liveness() || recording.stage_of_broken_task(it).is_some()
     });
-    match (stall_in(recording), in_full) {
+    match (recording.stall(), in_full) {
         (Some(stall), _) if !is_of_safety => say_stall(recording, stall, in_full, out),
         (stall, Some(finding)) => {
             say_finding(recording, finding, out);
@@ -57,19 +54,19 @@ pub(crate) fn say(recording: &Recording, cause: Option<&Cause>, out: &Output) {
         _ => {}
     }
     say_panic(recording, out);
-    if let Some((timeout, peers)) = last_timeout(recording).and_then(|it| it.split_once('\n')) {
+    if let Some((timeout, peers)) = recording.last_timeout().and_then(|it| it.split_once('\n')) {
         out.say(&printable(timeout));
         say_indented(peers, out);
     }
     for finding in findings.iter().filter(|it| Some(*it) != in_full) {
         let when = match in_full {
             Some(shown) if shown.moment() <= finding.moment() => "later",
-            None if region_of(recording).is_some() => "also",
+            None if recording.region().is_some() => "also",
             _ => "earlier",
         };
         out.say(&format!("{when}: {}", summary(recording, finding)));
     }
-    if let Some(caution) = caution_on(recording, STYLE).filter(|_| !findings.is_empty()) {
+    if let Some(caution) = recording.caution(STYLE).filter(|_| !findings.is_empty()) {
         out.say(&out.paint(Colour::Yellow, &caution));
     }
     if recording.is_staged() {
@@ -87,7 +84,7 @@ pub(crate) fn say_indented(text: &str, out: &Output) {
 
 /// Prints which peer has stopped by itself, if one has, and the line.
 fn say_panic(recording: &Recording, out: &Output) {
-    if let Some(Panic { peer, error, quote }) = panic_in(recording) {
+    if let Some(Panic { peer, error, quote }) = recording.panic() {
         let (message, stack) = error.split_once('\n').unwrap_or((error, ""));
         let text = printable(&format!("peer {peer} stopped unexpectedly: {message}"));
         out.say(&out.paint(Colour::Red, &text));
@@ -98,16 +95,16 @@ fn say_panic(recording: &Recording, out: &Output) {
 
 fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
     out.say(&out.paint(Colour::Red, &summary(recording, finding)));
-    for QuotedFact { at_us, text, quote } in quoted_facts(recording, finding) {
+    for QuotedFact { at_us, text, quote } in recording.quoted_facts(finding) {
         out.say(&printable(&format!("{:>10}  {text}", recording.time(at_us, STYLE))));
         quote.iter().for_each(|quote| say_quote(quote, out));
     }
     request_lines(recording, finding).iter().for_each(|line| out.say(&printable(line)));
-    blame_for(recording, finding, STYLE).into_iter().for_each(|blame| out.say(blame));
-    if stage_of_broken_task(recording, finding).is_none() {
+    recording.blame_for(finding, STYLE).into_iter().for_each(|blame| out.say(blame));
+    if recording.stage_of_broken_task(finding).is_none() {
         out.say(&format!("Invariant: {}", finding.violation.invariant.statement()));
     }
-    out.say(&printable(&format!("Where to look: {}", advice_after_facts(recording, finding))));
+    out.say(&printable(&format!("Where to look: {}", recording.advice_after_facts(finding))));
 }
 
 fn say_raftstore_finding(
@@ -133,7 +130,7 @@ fn needed(clients: &ClientFinding) -> impl Iterator<Item = &TiedRequest> {
 
 /// The requests of clients that a finding is about, as the lines of a table.
 pub(crate) fn request_lines(recording: &Recording, finding: &Finding) -> Vec<String> {
-    let clients = client_finding(recording, finding);
+    let clients = recording.client_finding(finding);
     let Some(clients) = clients.filter(|_| finding.symptom != Symptom::ClientWaits) else {
         return Vec::new();
     };
@@ -178,7 +175,7 @@ fn say_quote(quote: &Quote, out: &Output) {
 fn say_stall(recording: &Recording, stall: &Stall, finding: Option<&Finding>, out: &Output) {
     if let Some(first) = finding {
         out.say(&out.paint(Colour::Red, &summary(recording, first)));
-        blame_for(recording, first, STYLE).into_iter().for_each(|blame| out.say(blame));
+        recording.blame_for(first, STYLE).into_iter().for_each(|blame| out.say(blame));
     }
     out.say(&out.paint(Colour::Yellow, &stall.headline(STYLE)));
     out.say(&stall.window(STYLE));
@@ -203,7 +200,7 @@ fn say_stall(recording: &Recording, stall: &Stall, finding: Option<&Finding>, ou
 /// A finding in one line.
 fn summary(recording: &Recording, finding: &Finding) -> String {
     let time = recording.time(finding.moment().at_us, STYLE);
-    let rule = match stage_of_broken_task(recording, finding) {
+    let rule = match recording.stage_of_broken_task(finding) {
         Some(stage) => format!("stage {stage} task"),
         None => finding.violation.invariant.to_string(),
     };
@@ -212,7 +209,7 @@ fn summary(recording: &Recording, finding: &Finding) -> String {
 
 /// Prints what the verdict on one recording covers.
 pub(crate) fn say_unjudged(recording: &Recording, out: &Output) {
-    say_coverage(coverage_of(recording), package_of(recording), out);
+    say_coverage(recording.coverage(), recording.package(), out);
 }
 
 /// Prints what was met, which invariants were not judged, and what would turn them on.
@@ -263,11 +260,11 @@ pub(crate) fn json(recording: &Recording) -> Value {
             "headline": recording.headline(finding, STYLE),
             "before": before,
             "now": now,
-            "lines": quotes_of(recording, finding).map(|quote| quote.as_ref().map(quote_json)),
-            "cleared_vote": cleared_vote(recording, finding).and_then(|it| it.quote).as_ref().map(quote_json),
-            "where_to_look": advice_on(recording, finding, STYLE),
-            "whose_fault": blame_for(recording, finding, STYLE),
-            "requests": client_finding(recording, finding).map(|it| needed(&it).map(request_json).collect::<Vec<_>>()),
+            "lines": recording.quotes_of(finding).map(|quote| quote.as_ref().map(quote_json)),
+            "cleared_vote": recording.cleared_vote(finding).and_then(|it| it.quote).as_ref().map(quote_json),
+            "where_to_look": recording.advice_on(finding, STYLE),
+            "whose_fault": recording.blame_for(finding, STYLE),
+            "requests": recording.client_finding(finding).map(|it| needed(&it).map(request_json).collect::<Vec<_>>()),
         })
     };
     let of_raftstore = |RaftstoreFinding { rule, moment, facts, quote, peer, .. }| {
@@ -286,18 +283,18 @@ pub(crate) fn json(recording: &Recording) -> Value {
         .copied()
         .filter(|invariant| recording.missing_for(*invariant).is_some());
     let json = json!({
-        "stall": stall_in(recording).map(|stall| stall_json(recording, stall)),
-        "panic": panic_in(recording).map(|Panic { peer, error, quote }| {
+        "stall": recording.stall().map(|stall| stall_json(recording, stall)),
+        "panic": recording.panic().map(|Panic { peer, error, quote }| {
             json!({ "peer": peer, "error": error, "line": quote.as_ref().map(quote_json) })
         }),
-        "assertion": failed_assertion(recording).as_ref().map(assertion_json),
-        "covered": coverage_json(coverage_of(recording), package_of(recording)),
+        "assertion": recording.failed_assertion().as_ref().map(assertion_json),
+        "covered": coverage_json(recording.coverage(), recording.package()),
         "peers": recording.header().peers,
         "events": recording.events().len(),
         "passed": recording.test_result().map(|(passed, _)| passed),
         "violations": recording.findings().iter().map(violation).collect::<Vec<_>>(),
-        "region": region_of(recording),
-        "raftstore_violations": raftstore_findings(recording).into_iter().map(of_raftstore).collect::<Vec<_>>(),
+        "region": recording.region(),
+        "raftstore_violations": recording.raftstore_findings().into_iter().map(of_raftstore).collect::<Vec<_>>(),
         "not_judged": unjudged.map(Invariant::id).collect::<Vec<_>>(),
         "problems": recording.problems().iter().map(ToString::to_string).collect::<Vec<_>>(),
     });

@@ -3,7 +3,6 @@
 use std::path::Path;
 
 use raft_labs::{Course, Error, Lab, Part, Progress, Service};
-use raft_sim::internal::{add_quotes, expect_only_elections};
 use raft_sim::recording::Recording;
 
 use crate::interrupt;
@@ -162,13 +161,13 @@ impl Code {
     /// Takes back the findings about a part that is not written yet.
     pub(crate) fn limit_to_written_parts(&self, recording: &mut Recording) {
         if self.progress.lacks(Part::Replication) {
-            expect_only_elections(recording);
+            recording.expect_only_elections();
         }
     }
 
     /// Adds what only the lab's files tell.
     pub(crate) fn annotate(&self, recording: &mut Recording, package: &str) {
-        add_quotes(recording, package, &|file| self.lab.source(file));
+        recording.add_quotes(package, &|file| self.lab.source(file));
     }
 }
 

@@ -6,10 +6,7 @@ use std::sync::Arc;
 
 use raft_sim::internal::go_test::failure_in;
 use raft_sim::internal::verdict::{Cause, Failure, Verdict};
-use raft_sim::internal::{
-    Run, doubts_about, failed_assertion, lines_understood, opening_moment, propose_patterns,
-    raftstore_findings, runs_in, translate_logs,
-};
+use raft_sim::internal::{Run, propose_patterns, runs_in};
 use raft_sim::log_import::{self, LineMeaning, Patterns};
 use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Happening, HappeningKind, MessageKind, TextStyle, World};
@@ -39,7 +36,7 @@ pub(crate) fn play(args: &PlayArgs, out: &Output) -> Result<u8, String> {
         files.partition(|(_, text)| args.patterns.is_some() || is_plain_log(text));
     let mut runs = runs_in(&recordings);
     let patterns = (!logs.is_empty()).then(|| patterns_for(&logs, args, out)).transpose()?;
-    runs.extend(patterns.iter().flat_map(|it| translate_logs(&it.patterns, &logs)));
+    runs.extend(patterns.iter().flat_map(|it| it.patterns.translate_logs(&logs)));
     let judge = |run: &Run| {
         play_run(run, patterns.as_ref(), runs.len() > 1, args, out)
             .or_else(|reason| say_failure_alone(run, &logs, &reason, out).ok_or(reason))
@@ -101,7 +98,7 @@ fn play_run(
         }
         None => format!("{name} is not a valid recording: {error}"),
     })?);
-    let understood = lines_understood(&recording);
+    let understood = recording.lines_understood();
     let summary = patterns.zip(understood).map(|(patterns, counts)| patterns.summary(counts));
     summary.iter().for_each(|summary| out.say(summary));
     let digest = format!("{:016x}", say_events(&recording, args, out).digest());
@@ -112,7 +109,7 @@ fn play_run(
     findings::say(&recording, Cause::named_in(&recording).as_ref(), out);
     let verdict = Verdict::of(&recording);
     out.say_verdict(&verdict, "");
-    let doubts = doubts_about(&recording, TextStyle::English);
+    let doubts = recording.doubts(TextStyle::English);
     doubts.iter().for_each(|doubt| out.say(&out.paint(Colour::Yellow, doubt)));
     findings::say_unjudged(&recording, out);
     out.say(&format!(
@@ -216,11 +213,12 @@ fn not_understood((name, text): TextFile<'_>) -> String {
 /// Plays the recording, and prints the last events up to the first broken invariant (all events
 /// with `--all`). Returns the world at the end of the recording.
 fn say_events(recording: &Arc<Recording>, args: &PlayArgs, out: &Output) -> World {
-    let of_raftstore = raftstore_findings(recording).first().map(|first| first.moment);
+    let of_raftstore = recording.raftstore_findings().first().map(|first| first.moment);
     let first = recording.findings().first().map(Finding::moment).into_iter().chain(of_raftstore);
     // A recording that was saved for one of its failures tells the way to that one.
-    let is_named = Cause::named_in(recording).is_some() || failed_assertion(recording).is_some();
-    let until = opening_moment(recording)
+    let is_named = Cause::named_in(recording).is_some() || recording.failed_assertion().is_some();
+    let until = recording
+        .opening_moment()
         .filter(|_| is_named)
         .or(first.min())
         .map_or(u64::MAX, |moment| moment.events);

@@ -9,7 +9,7 @@ use raft_labs::{Noise, is_of_tester};
 use raft_sim::internal::verdict::{
     Cause, FailedRun, Failure, TestFacts, TestResult, region_to_show,
 };
-use raft_sim::internal::{Coverage, coverage_of, read_recorded};
+use raft_sim::internal::{Coverage, read_recorded};
 use raft_sim::recording::Recording;
 
 use crate::findings;
@@ -113,9 +113,9 @@ impl JudgedTest {
             let header = recording.header();
             text.insert_str(text.find('\n').unwrap_or(0), &format!("\n{header}"));
         }
-        let mut coverage = recording.as_ref().map(|it| coverage_of(it).clone());
+        let mut coverage = recording.as_ref().map(|it| it.coverage().clone());
         if let Some(coverage) = &mut coverage {
-            regions.iter().for_each(|region| coverage.add(coverage_of(region)));
+            regions.iter().for_each(|region| coverage.add(region.coverage()));
         }
         Self { name: test.name.clone(), run, recording, coverage, result, causes, noise }
     }

@@ -151,14 +151,16 @@ impl Doubt {
     }
 }
 
-/// What a reader must know before trusting the verdict on a plain log; empty for other recordings.
-pub fn doubts_about(recording: &Recording, style: TextStyle) -> Vec<String> {
-    let first = recording.findings().first().filter(|_| recording.header.understood.is_some());
-    let sentence = |doubt: Doubt| {
-        Some(doubt.sentence(recording.header.doubts.get(doubt.key())?, first.is_some(), style))
-    };
-    let gap = first.and_then(|finding| likely_gap(recording, finding, style));
-    gap.into_iter().chain(Doubt::ALL.into_iter().filter_map(sentence)).collect()
+impl Recording {
+    /// What a reader must know before trusting the verdict on a plain log; empty for other recordings.
+    pub fn doubts(&self, style: TextStyle) -> Vec<String> {
+        let first = self.findings().first().filter(|_| self.header.understood.is_some());
+        let sentence = |doubt: Doubt| {
+            Some(doubt.sentence(self.header.doubts.get(doubt.key())?, first.is_some(), style))
+        };
+        let gap = first.and_then(|finding| likely_gap(self, finding, style));
+        gap.into_iter().chain(Doubt::ALL.into_iter().filter_map(sentence)).collect()
+    }
 }
 
 /// Names the lines whose absence from the patterns would explain a finding.
@@ -217,27 +219,29 @@ fn likely_gap(recording: &Recording, finding: &Finding, style: TextStyle) -> Opt
     ))
 }
 
-/// How many lines of a plain log the patterns understood, and how many it has.
-pub fn lines_understood(recording: &Recording) -> Option<[u64; 2]> {
-    recording.header.understood
-}
+impl Recording {
+    /// How many lines of a plain log the patterns understood, and how many it has.
+    pub fn lines_understood(&self) -> Option<[u64; 2]> {
+        self.header.understood
+    }
 
-/// The lines of a plain log behind the world's event with this number, each after its place.
-pub fn log_lines_of(recording: &Recording, event: u64) -> Vec<String> {
-    let lines = recording.lines_of(event).filter(|_| recording.header.understood.is_some());
-    let shown = lines.filter_map(|line| recording.quote(line)).map(|quote| {
-        format!("{}:{}  {}", quote.file, quote.number, quote.text().unwrap_or_default())
-    });
-    let mut shown: Vec<String> = shown.collect();
-    shown.dedup();
-    shown
-}
+    /// The lines of a plain log behind the world's event with this number, each after its place.
+    pub fn log_lines_of(&self, event: u64) -> Vec<String> {
+        let lines = self.lines_of(event).filter(|_| self.header.understood.is_some());
+        let shown = lines.filter_map(|line| self.quote(line)).map(|quote| {
+            format!("{}:{}  {}", quote.file, quote.number, quote.text().unwrap_or_default())
+        });
+        let mut shown: Vec<String> = shown.collect();
+        shown.dedup();
+        shown
+    }
 
-/// Returns true if a plain log does not say whether this flight of the world arrived.
-pub fn is_arrival_assumed(recording: &Recording, flight: u64) -> bool {
-    let end = recording.flights.all.get(crate::recording::position(flight)).and_then(|it| it.end);
-    recording.header.doubts.contains_key(Doubt::ArrivalsAssumed.key())
-        && end.is_some_and(|end| {
-            recording.events[end].source.is_none() && recording.events[end].action.peer().is_some()
-        })
+    /// Returns true if a plain log does not say whether this flight of the world arrived.
+    pub fn is_arrival_assumed(&self, flight: u64) -> bool {
+        let end = self.flights.all.get(crate::recording::position(flight)).and_then(|it| it.end);
+        self.header.doubts.contains_key(Doubt::ArrivalsAssumed.key())
+            && end.is_some_and(|end| {
+                self.events[end].source.is_none() && self.events[end].action.peer().is_some()
+            })
+    }
 }

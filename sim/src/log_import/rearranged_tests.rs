@@ -5,7 +5,6 @@
 use serde_json::{Value, json};
 
 use super::Patterns;
-use super::plain_log::translate as translate_logs;
 use super::proposal::propose_patterns;
 use super::runs::{Run, runs_in};
 use crate::checker::verdict::Verdict;
@@ -170,7 +169,7 @@ fn exit_code(logger: Logger, texts: &[String]) -> u8 {
     let logs: Vec<_> = texts.iter().map(|text| ("log", text.as_str())).collect();
     let patterns =
         if logger == Logger::Lab { LAB_PATTERNS.into() } else { propose_patterns(&logs).unwrap() };
-    let runs = translate_logs(&Patterns::read(&patterns), &logs);
+    let runs = Patterns::read(&patterns).translate_logs(&logs);
     Verdict::worst_of(runs.iter().map(|run| Verdict::of(&super::read(&run.text).unwrap())))
         .exit_code()
 }

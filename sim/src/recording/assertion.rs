@@ -84,22 +84,24 @@ pub struct FailedAssertion {
     pub facts: Vec<AssertionFact>,
 }
 
-/// The assertion at which the recorded test has first failed.
-pub fn failed_assertion(recording: &Recording) -> Option<FailedAssertion> {
-    let line = recording.assertion_line?;
-    let Action::Note(note) = &recording.events[line].action else { return None };
-    let assertion = note.assertion.as_ref()?;
-    let fact = |AssertionFact { kind, text, is_asserted, places }: &AssertionFact<Source>| {
-        let own = places.iter().take_while(|place| !place.contains("_test.go:")).count();
-        let quotes = (0..own).filter_map(|depth| recording.quote_of(&places[depth..own]));
-        let places = quotes.take(1 + usize::from(*is_asserted)).collect();
-        AssertionFact { kind: *kind, text: text.clone(), is_asserted: *is_asserted, places }
-    };
-    (recording.id_of(assertion.peer) != 0).then(|| FailedAssertion {
-        moment: recording.moment_of(line),
-        message: note.text.clone(),
-        quote: recording.quote(line),
-        peer: assertion.peer,
-        facts: assertion.facts.iter().map(fact).collect(),
-    })
+impl Recording {
+    /// The assertion at which the recorded test has first failed.
+    pub fn failed_assertion(&self) -> Option<FailedAssertion> {
+        let line = self.assertion_line?;
+        let Action::Note(note) = &self.events[line].action else { return None };
+        let assertion = note.assertion.as_ref()?;
+        let fact = |AssertionFact { kind, text, is_asserted, places }: &AssertionFact<Source>| {
+            let own = places.iter().take_while(|place| !place.contains("_test.go:")).count();
+            let quotes = (0..own).filter_map(|depth| self.quote_of(&places[depth..own]));
+            let places = quotes.take(1 + usize::from(*is_asserted)).collect();
+            AssertionFact { kind: *kind, text: text.clone(), is_asserted: *is_asserted, places }
+        };
+        (self.id_of(assertion.peer) != 0).then(|| FailedAssertion {
+            moment: self.moment_of(line),
+            message: note.text.clone(),
+            quote: self.quote(line),
+            peer: assertion.peer,
+            facts: assertion.facts.iter().map(fact).collect(),
+        })
+    }
 }

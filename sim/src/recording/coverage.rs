@@ -245,7 +245,9 @@ impl Met {
     }
 }
 
-/// What a recording covers.
-pub fn coverage_of(recording: &Recording) -> &Coverage {
-    &recording.coverage
+impl Recording {
+    /// What a recording covers.
+    pub fn coverage(&self) -> &Coverage {
+        &self.coverage
+    }
 }

@@ -9,13 +9,15 @@ use super::{Action, Finding, Recording};
 /// was reached.
 const PLACES_OF_PANIC: usize = 3;
 
-/// Why the run made no progress, if it failed for that reason.
-pub fn stall_in(recording: &Recording) -> Option<&Stall> {
-    recording.stall.as_ref()
-}
+impl Recording {
+    /// Why the run made no progress, if it failed for that reason.
+    pub fn stall(&self) -> Option<&Stall> {
+        self.stall.as_ref()
+    }
 
-pub(crate) fn has_panic(recording: &Recording) -> bool {
-    recording.first_panic.is_some()
+    pub(crate) fn has_panic(&self) -> bool {
+        self.first_panic.is_some()
+    }
 }
 
 /// The place of the first panic, and those of its first callers.
@@ -49,21 +51,23 @@ pub(crate) fn service_fault_behind<'a>(
     (!matches!(cause, clients::Cause::Unknown)).then_some(cause)
 }
 
-/// Says that the Raft cannot replicate yet, so that only its elections are judged.
-pub fn expect_only_elections(recording: &mut Recording) {
-    if !std::mem::replace(&mut recording.header.elections_only, true) {
-        recording.judge();
+impl Recording {
+    /// Says that the Raft cannot replicate yet, so that only its elections are judged.
+    pub fn expect_only_elections(&mut self) {
+        if !std::mem::replace(&mut self.header.elections_only, true) {
+            self.judge();
+        }
     }
-}
 
-/// The name of the Go package that ran; empty if the recording does not say it.
-pub fn package_of(recording: &Recording) -> &str {
-    &recording.header.package
-}
+    /// The name of the Go package that ran; empty if the recording does not say it.
+    pub fn package(&self) -> &str {
+        &self.header.package
+    }
 
-/// The stage that a Raft which is being written has reached.
-pub fn stage_of(recording: &Recording) -> Option<u64> {
-    recording.header.stage
+    /// The stage that a Raft which is being written has reached.
+    pub fn stage(&self) -> Option<u64> {
+        self.header.stage
+    }
 }
 
 /// A peer that has stopped by itself, as in a panic.
@@ -77,10 +81,12 @@ pub struct Panic<'a> {
     pub quote: Option<Quote>,
 }
 
-/// The first peer that has stopped by itself.
-pub fn panic_in(recording: &Recording) -> Option<Panic<'_>> {
-    let line = recording.first_panic?;
-    let Action::Crash { peer, error } = &recording.events[line].action else { return None };
-    let quote = recording.quote_of(&places_of_panic(recording));
-    Some(Panic { peer: *peer, error: error.as_deref()?, quote })
+impl Recording {
+    /// The first peer that has stopped by itself.
+    pub fn panic(&self) -> Option<Panic<'_>> {
+        let line = self.first_panic?;
+        let Action::Crash { peer, error } = &self.events[line].action else { return None };
+        let quote = self.quote_of(&places_of_panic(self));
+        Some(Panic { peer: *peer, error: error.as_deref()?, quote })
+    }
 }

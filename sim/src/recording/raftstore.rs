@@ -43,17 +43,19 @@ impl RaftstoreFinding<'_> {
     }
 }
 
-/// The violations of the raftstore's rules, in the order of time.
-pub fn raftstore_findings(recording: &Recording) -> Vec<RaftstoreFinding<'_>> {
-    let finding = |&(line, rule): &(usize, RaftstoreRule)| {
-        let Action::Note(note) = &recording.events[line].action else { return None };
-        let (moment, quote) = (recording.moment_of(line), recording.quote(line));
-        let culprit = note.culprit.filter(|it| recording.id_of(it.peer) != 0);
-        let (peer, phase) =
-            (culprit.map(|it| it.peer), culprit.and_then(|it| it.phase_in(&recording.readys)));
-        Some(RaftstoreFinding { rule, moment, facts: &note.text, quote, peer, phase })
-    };
-    recording.raftstore_lines.iter().filter_map(finding).collect()
+impl Recording {
+    /// The violations of the raftstore's rules, in the order of time.
+    pub fn raftstore_findings(&self) -> Vec<RaftstoreFinding<'_>> {
+        let finding = |&(line, rule): &(usize, RaftstoreRule)| {
+            let Action::Note(note) = &self.events[line].action else { return None };
+            let (moment, quote) = (self.moment_of(line), self.quote(line));
+            let culprit = note.culprit.filter(|it| self.id_of(it.peer) != 0);
+            let (peer, phase) =
+                (culprit.map(|it| it.peer), culprit.and_then(|it| it.phase_in(&self.readys)));
+            Some(RaftstoreFinding { rule, moment, facts: &note.text, quote, peer, phase })
+        };
+        self.raftstore_lines.iter().filter_map(finding).collect()
+    }
 }
 
 /// The position of the first violation of each rule.
@@ -69,17 +71,19 @@ pub(super) fn find_lines(recording: &Recording) -> Vec<(usize, RaftstoreRule)> {
     lines
 }
 
-/// What a failed test has last waited for in vain, with a line for each peer of the region.
-pub fn last_timeout(recording: &Recording) -> Option<&str> {
-    recording.test_result().filter(|(passed, _)| !passed)?;
-    let mut actions = recording.events.iter().rev().map(|event| &event.action);
-    match actions.find(|action| action.note_kind() == Some(NoteKind::GivesUp))? {
-        Action::Note(note) => Some(&note.text),
-        _ => None,
+impl Recording {
+    /// What a failed test has last waited for in vain, with a line for each peer of the region.
+    pub fn last_timeout(&self) -> Option<&str> {
+        self.test_result().filter(|(passed, _)| !passed)?;
+        let mut actions = self.events.iter().rev().map(|event| &event.action);
+        match actions.find(|action| action.note_kind() == Some(NoteKind::GivesUp))? {
+            Action::Note(note) => Some(&note.text),
+            _ => None,
+        }
     }
-}
 
-/// The id of the region that the recording shows, if a raftstore ran.
-pub fn region_of(recording: &Recording) -> Option<u64> {
-    recording.header.region
+    /// The id of the region that the recording shows, if a raftstore ran.
+    pub fn region(&self) -> Option<u64> {
+        self.header.region
+    }
 }

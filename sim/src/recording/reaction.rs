@@ -74,28 +74,28 @@ impl Recording {
             || since.any(|action| *action == Action::Case || *action == Action::Start { peer });
         (!is_outdated).then_some(ready)
     }
-}
 
-/// The latest work of the peer with this number, once a world has handled so many `events`.
-pub fn reaction_of(recording: &Recording, peer: u64, events: u64) -> Reaction<'_> {
-    let end = recording.lines_of(events + 1).start;
-    if let Some(ready) = recording.last_ready(peer, end) {
-        return Reaction::Ready(ready);
-    }
-    let mut outputs = Vec::new();
-    let input = recording.lines_back(peer, end).find_map(|(line, action)| {
-        if matches!(action, Action::Send { .. } | Action::Apply { index: 1.., .. }) {
-            outputs.push(action);
+    /// The latest work of the peer with this number, once a world has handled so many `events`.
+    pub fn reaction_of(&self, peer: u64, events: u64) -> Reaction<'_> {
+        let end = self.lines_of(events + 1).start;
+        if let Some(ready) = self.last_ready(peer, end) {
+            return Reaction::Ready(ready);
         }
-        recording.input_at(line)
-    });
-    outputs.reverse();
-    Reaction::Lines { input, outputs }
-}
+        let mut outputs = Vec::new();
+        let input = self.lines_back(peer, end).find_map(|(line, action)| {
+            if matches!(action, Action::Send { .. } | Action::Apply { index: 1.., .. }) {
+                outputs.push(action);
+            }
+            self.input_at(line)
+        });
+        outputs.reverse();
+        Reaction::Lines { input, outputs }
+    }
 
-/// The inputs that a Ready handles, the latest first. Ticks are not recorded.
-pub fn inputs_of<'a>(recording: &'a Recording, ready: &RecordedReady) -> Vec<RecordedInput<'a>> {
-    let lines = recording.lines_back(ready.peer, recording.line_after(ready));
-    let count = usize::try_from(ready.inputs).unwrap_or(usize::MAX);
-    lines.filter_map(|(line, _)| recording.input_at(line)).take(count).collect()
+    /// The inputs that a Ready handles, the latest first. Ticks are not recorded.
+    pub fn inputs_of<'a>(&'a self, ready: &RecordedReady) -> Vec<RecordedInput<'a>> {
+        let lines = self.lines_back(ready.peer, self.line_after(ready));
+        let count = usize::try_from(ready.inputs).unwrap_or(usize::MAX);
+        lines.filter_map(|(line, _)| self.input_at(line)).take(count).collect()
+    }
 }

@@ -4,9 +4,6 @@
 //! `raft.go:318 AppendEntries`, and the places that called it. The header *quotes* the text of some
 //! places, so that the page can show them without the user's files.
 
-use super::assertion::failed_assertion;
-use super::cleared_vote::cleared_vote;
-use super::raftstore::raftstore_findings;
 use super::{Action, Event, Finding, MessageType, Recording, State, Symptom};
 use crate::invariants::Evidence;
 
@@ -185,35 +182,36 @@ impl Recording {
         }
         found
     }
-}
 
-/// The lines that did the two facts of a finding, where the recording knows them.
-pub fn quotes_of(recording: &Recording, finding: &Finding) -> [Option<Quote>; 2] {
-    [0, 1].map(|which| recording.quote(recording.line_of_fact(finding, which)?))
-}
-
-/// Names the package that ran, and quotes the lines that the verdict points to. `read` returns the
-/// text of a file. The rest of the user's code stays out of the recording, which may be shared.
-pub fn add_quotes(recording: &mut Recording, package: &str, read: &dyn Fn(&str) -> Option<String>) {
-    let of_findings = recording.findings.iter().flat_map(|it| quotes_of(recording, it)).flatten();
-    let of_messages = recording.wrong_messages().filter_map(|it| it.quote(recording));
-    let of_votes = recording.findings.iter().filter_map(|it| cleared_vote(recording, it)?.quote);
-    let of_findings = of_findings.chain(of_messages).chain(of_votes);
-    let rows = recording.stall.iter().flat_map(|stall| &stall.rows);
-    let of_raftstore = raftstore_findings(recording).into_iter().filter_map(|it| it.quote);
-    let quotes: Vec<Quote> =
-        of_findings.chain(of_raftstore).chain(rows.flat_map(|row| row.quotes(recording))).collect();
-    let of_panic = recording.first_panic.and_then(|it| recording.quote(it));
-    let of_assertion = failed_assertion(recording)
-        .into_iter()
-        .flat_map(|it| it.facts.into_iter().flat_map(|fact| fact.places).chain(it.quote));
-    for quote in quotes.into_iter().chain(of_panic).chain(of_assertion) {
-        let text = read(&quote.file).unwrap_or_default();
-        let wanted = |(number, _): &(u64, &str)| quote.numbers().any(|it| it == *number);
-        for (number, line) in (1..).zip(text.lines()).filter(wanted) {
-            let line = line.chars().take(QUOTED_CHARS_MAX).collect();
-            recording.header.quotes.insert(format!("{}:{number}", quote.file), line);
-        }
+    /// The lines that did the two facts of a finding, where the recording knows them.
+    pub fn quotes_of(&self, finding: &Finding) -> [Option<Quote>; 2] {
+        [0, 1].map(|which| self.quote(self.line_of_fact(finding, which)?))
     }
-    recording.header.package = package.into();
+
+    /// Names the package that ran, and quotes the lines that the verdict points to. `read` returns the
+    /// text of a file. The rest of the user's code stays out of the recording, which may be shared.
+    pub fn add_quotes(&mut self, package: &str, read: &dyn Fn(&str) -> Option<String>) {
+        let of_findings = self.findings.iter().flat_map(|it| self.quotes_of(it)).flatten();
+        let of_messages = self.wrong_messages().filter_map(|it| it.quote(self));
+        let of_votes = self.findings.iter().filter_map(|it| self.cleared_vote(it)?.quote);
+        let of_findings = of_findings.chain(of_messages).chain(of_votes);
+        let rows = self.stall.iter().flat_map(|stall| &stall.rows);
+        let of_raftstore = self.raftstore_findings().into_iter().filter_map(|it| it.quote);
+        let quotes: Vec<Quote> =
+            of_findings.chain(of_raftstore).chain(rows.flat_map(|row| row.quotes(self))).collect();
+        let of_panic = self.first_panic.and_then(|it| self.quote(it));
+        let of_assertion = self
+            .failed_assertion()
+            .into_iter()
+            .flat_map(|it| it.facts.into_iter().flat_map(|fact| fact.places).chain(it.quote));
+        for quote in quotes.into_iter().chain(of_panic).chain(of_assertion) {
+            let text = read(&quote.file).unwrap_or_default();
+            let wanted = |(number, _): &(u64, &str)| quote.numbers().any(|it| it == *number);
+            for (number, line) in (1..).zip(text.lines()).filter(wanted) {
+                let line = line.chars().take(QUOTED_CHARS_MAX).collect();
+                self.header.quotes.insert(format!("{}:{number}", quote.file), line);
+            }
+        }
+        self.header.package = package.into();
+    }
 }

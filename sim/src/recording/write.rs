@@ -305,7 +305,9 @@ impl Display for Recording {
     }
 }
 
-/// The first line of the recording's file, with the moment that the page shows first.
-pub fn first_line_opening_at(recording: &Recording, moment: Moment) -> String {
-    Header { open_at: Some(moment), ..recording.header.clone() }.line(Some(recording.events.len()))
+impl Recording {
+    /// The first line of the recording's file, with the moment that the page shows first.
+    pub fn first_line_opening_at(&self, moment: Moment) -> String {
+        Header { open_at: Some(moment), ..self.header.clone() }.line(Some(self.events.len()))
+    }
 }

@@ -214,8 +214,10 @@ fn behind_stall<'a>(stall: &Stall, breaches: &'a [WrongMessage]) -> Option<&'a W
     alike.next().filter(|_| alike.next().is_some())
 }
 
-/// The stage of the task that a finding breaks. None if it breaks an invariant.
-pub fn stage_of_broken_task(recording: &Recording, finding: &Finding) -> Option<u64> {
-    let message = finding.own_message().filter(|_| recording.header.tasks)?;
-    Some(message.stage(recording))
+impl Recording {
+    /// The stage of the task that a finding breaks. None if it breaks an invariant.
+    pub fn stage_of_broken_task(&self, finding: &Finding) -> Option<u64> {
+        let message = finding.own_message().filter(|_| self.header.tasks)?;
+        Some(message.stage(self))
+    }
 }

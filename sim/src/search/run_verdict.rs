@@ -10,7 +10,6 @@ use crate::scenario::faults::DiskFault;
 use crate::scenario::moment::Moment;
 use crate::scenario::{Scenario, ScenarioError, TimedCommand};
 use crate::world::World;
-use crate::world::checks::answers::compare_answers_if_buggy;
 
 /// The verdict on one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,7 +52,7 @@ impl PlayedRun {
         scenario.commands.extend_from_slice(&verdict.added_commands);
         // The judge's copies and its silent stop of the regular client count events differently.
         let mut world = World::new(&scenario).ok()?;
-        compare_answers_if_buggy(&mut world);
+        world.compare_answers_if_buggy();
         world.remember_nothing();
         while world.next_event_us().is_some_and(|next_us| next_us <= at_us) && world.step() {}
         let needs_judge = world.violation().is_none() || !verdict.added_commands.is_empty();

@@ -58,20 +58,20 @@ pub enum TimelineError {
     OnTheWay,
 }
 
-/// Puts back branches that [`Timeline::remove`] has removed, parents first. Their checkpoints are
-/// gone, so the first switch to one of them replays it.
-pub fn restore_branches(timeline: &mut Timeline, removed: Vec<Branch>) {
-    for branch in removed {
-        let has_parent = branch.parent().is_some_and(|parent| timeline.position(parent).is_ok());
-        let at = timeline.branches.partition_point(|other| other.id < branch.id);
-        if has_parent && timeline.position(branch.id).is_err() {
-            timeline.current += usize::from(at <= timeline.current);
-            timeline.branches.insert(at, branch);
+impl Timeline {
+    /// Puts back branches that [`Timeline::remove`] has removed, parents first. Their checkpoints are
+    /// gone, so the first switch to one of them replays it.
+    pub fn restore_branches(&mut self, removed: Vec<Branch>) {
+        for branch in removed {
+            let has_parent = branch.parent().is_some_and(|parent| self.position(parent).is_ok());
+            let at = self.branches.partition_point(|other| other.id < branch.id);
+            if has_parent && self.position(branch.id).is_err() {
+                self.current += usize::from(at <= self.current);
+                self.branches.insert(at, branch);
+            }
         }
     }
-}
 
-impl Timeline {
     /// Executes a command at the cursor, after all other events of this microsecond. At the head,
     /// the command continues the branch. In the past, the command starts a new branch, which
     /// becomes the current branch. Returns true if a new branch was started.

@@ -344,7 +344,7 @@ impl Timeline {
         let done = branch.done[..branch.commands_until(events)].last();
         let last = marked.or_else(|| done.map(|done| (done.event, done.timed.at_us)));
         if let Some((event, at_us)) = last {
-            let first = *gesture::gesture_around(self, event).start();
+            let first = *self.gesture_around(event).start();
             self.go_to(Moment { events: first.saturating_sub(1), at_us });
         }
         last.is_some()

@@ -4,7 +4,6 @@ use super::{Moment, Timeline};
 use crate::scenario::command::Command;
 use crate::scenario::faults::CrashPoint;
 use crate::world::World;
-use crate::world::breakpoint::ready_loop;
 use crate::world::hardware::node::Node;
 use crate::world::ready_loop::summary::{Phase, Position};
 
@@ -20,41 +19,44 @@ pub struct AtPosition {
     pub lasts: bool,
 }
 
-/// The world when `peer` first reaches `position` or a later one. None if that does not happen
-/// until `until_us`.
-pub fn world_at_position(
-    timeline: &Timeline,
-    peer: u64,
-    position: Position,
-    until_us: u64,
-) -> Option<AtPosition> {
-    let position_in = |world: &World| ready_loop(world, peer).map(|it| it.last.position());
-    let (mut start, path) = (&timeline.world, timeline.path());
-    while position_in(start)? >= position {
-        let Some(events) = start.events_handled().checked_sub(1) else {
-            return Some(AtPosition { world: start.clone(), lasts: true });
-        };
-        start = &timeline.checkpoints.before(&path, Moment { events, ..Moment::of(start) })?.world;
-    }
-    let mut copy = timeline.copy_to_replay(start);
-    copy.set_breakpoint(peer, position);
-    let last_event = timeline.moment().events + EVENTS_AHEAD_MAX;
-    while copy.events_handled() < last_event && timeline.replay_event(&mut copy, until_us) {
-        if let Some(world) = copy.take_breakpoint_hit() {
-            while timeline.replay_event(&mut copy, world.now_us()) {}
-            let is_up = |world: &World| world.node(peer).map(Node::is_up);
-            let lasts = position_in(&copy) == position_in(&world) && is_up(&copy) == is_up(&world);
-            return Some(AtPosition { world, lasts });
+impl Timeline {
+    /// The world when `peer` first reaches `position` or a later one. None if that does not happen
+    /// until `until_us`.
+    pub fn world_at_position(
+        &self,
+        peer: u64,
+        position: Position,
+        until_us: u64,
+    ) -> Option<AtPosition> {
+        let position_in = |world: &World| world.ready_loop(peer).map(|it| it.last.position());
+        let (mut start, path) = (&self.world, self.path());
+        while position_in(start)? >= position {
+            let Some(events) = start.events_handled().checked_sub(1) else {
+                return Some(AtPosition { world: start.clone(), lasts: true });
+            };
+            start = &self.checkpoints.before(&path, Moment { events, ..Moment::of(start) })?.world;
         }
+        let mut copy = self.copy_to_replay(start);
+        copy.set_breakpoint(peer, position);
+        let last_event = self.moment().events + EVENTS_AHEAD_MAX;
+        while copy.events_handled() < last_event && self.replay_event(&mut copy, until_us) {
+            if let Some(world) = copy.take_breakpoint_hit() {
+                while self.replay_event(&mut copy, world.now_us()) {}
+                let is_up = |world: &World| world.node(peer).map(Node::is_up);
+                let lasts =
+                    position_in(&copy) == position_in(&world) && is_up(&copy) == is_up(&world);
+                return Some(AtPosition { world, lasts });
+            }
+        }
+        None
     }
-    None
 }
 
 /// The command for `now` that crashes `peer` exactly where `shown` has it. `shown` is `now`, or lies
 /// just ahead of it. A copy tries the command, because a crash point belongs to the next write,
 /// which may be an earlier `Ready` of the same event.
 pub fn crash_at_position(now: &World, shown: &World, peer: u64) -> Option<Command> {
-    let wanted = &ready_loop(shown, peer)?.last;
+    let wanted = &shown.ready_loop(peer)?.last;
     let point = match wanted.position().phase {
         Phase::Persist => CrashPoint::BeforeWrite,
         Phase::Send => CrashPoint::AfterWrite,
@@ -64,12 +66,12 @@ pub fn crash_at_position(now: &World, shown: &World, peer: u64) -> Option<Comman
         Phase::Advance => CrashPoint::AfterAnswers,
         Phase::Done => return None,
     };
-    let is_there = ready_loop(now, peer)?.last.position() == wanted.position();
+    let is_there = now.ready_loop(peer)?.last.position() == wanted.position();
     let command = if is_there { Command::Crash { peer } } else { Command::CrashAt { peer, point } };
     let mut copy = now.clone();
     copy.apply(command.clone()).ok()?;
     copy.run_until(shown.now_us());
-    let reached = &ready_loop(&copy, peer)?.last;
+    let reached = &copy.ready_loop(peer)?.last;
     let is_same = (reached.serial, reached.input, reached.next_phase(), reached.sent)
         == (wanted.serial, wanted.input, wanted.next_phase(), wanted.sent);
     (is_same && reached.is_interrupted).then_some(command)

@@ -17,17 +17,19 @@ pub struct ReportedViolation {
     pub ends_run: bool,
 }
 
-/// Adds a violation to the current branch, in place of an earlier report of the same invariant. One
-/// that ends the run must lie beyond the head.
-pub fn report_violation(timeline: &mut Timeline, reported: ReportedViolation) {
-    let all = &mut timeline.branch_mut().reported;
-    all.retain(|earlier| earlier.violation.invariant != reported.violation.invariant);
-    all.push(reported);
-}
+impl Timeline {
+    /// Adds a violation to the current branch, in place of an earlier report of the same invariant. One
+    /// that ends the run must lie beyond the head.
+    pub fn report_violation(&mut self, reported: ReportedViolation) {
+        let all = &mut self.branch_mut().reported;
+        all.retain(|earlier| earlier.violation.invariant != reported.violation.invariant);
+        all.push(reported);
+    }
 
-/// The violations that were reported for the current branch.
-pub fn reported_violations(timeline: &Timeline) -> &[ReportedViolation] {
-    &timeline.branch().reported
+    /// The violations that were reported for the current branch.
+    pub fn reported_violations(&self) -> &[ReportedViolation] {
+        &self.branch().reported
+    }
 }
 
 impl Branch {
@@ -63,7 +65,7 @@ mod tests {
         let evidence = Box::new([Evidence::AllAgree {}, Evidence::NobodyLeads {}]);
         let violation = Violation::new(Invariant::Convergence, 0, 0, None, evidence);
         let moment = Moment { events: EVENT, at_us: 0 };
-        report_violation(&mut timeline, ReportedViolation { violation, moment, ends_run: true });
+        timeline.report_violation(ReportedViolation { violation, moment, ends_run: true });
         timeline
     }
 

@@ -19,25 +19,25 @@ pub(super) struct Breakpoint {
     hit: Option<World>,
 }
 
-/// The loop of machine `id`. None unless the world listens, and in a recording.
-pub fn ready_loop(world: &World, id: u64) -> Option<&ReadyLoop> {
-    world.node(id).filter(|_| world.playing.is_none())?.ready_loop.as_deref()
-}
-
-/// What a crash of machine `id` surely leaves on its disk. If the disk has further writes that a
-/// crash may lose, the second value is its content with them.
-pub fn disk_contents(world: &World, id: u64) -> Option<(&Engines, Option<Engines>)> {
-    let node = world.node(id)?;
-    // Otherwise `power_off` always loses the write in progress.
-    let may_survive = world.scenario.settings.write_back_us > 0 || world.driver_bugs.torn_batches;
-    let mut written = (node.disk.reported() > 0).then(|| node.disk().clone());
-    for batches in node.unsynced().filter(|_| may_survive) {
-        written.get_or_insert_with(|| node.disk().clone()).write(batches);
-    }
-    Some((node.disk.surviving(), written))
-}
-
 impl World {
+    /// The loop of machine `id`. None unless the world listens, and in a recording.
+    pub fn ready_loop(&self, id: u64) -> Option<&ReadyLoop> {
+        self.node(id).filter(|_| self.playing.is_none())?.ready_loop.as_deref()
+    }
+
+    /// What a crash of machine `id` surely leaves on its disk. If the disk has further writes that a
+    /// crash may lose, the second value is its content with them.
+    pub fn disk_contents(&self, id: u64) -> Option<(&Engines, Option<Engines>)> {
+        let node = self.node(id)?;
+        // Otherwise `power_off` always loses the write in progress.
+        let may_survive = self.scenario.settings.write_back_us > 0 || self.driver_bugs.torn_batches;
+        let mut written = (node.disk.reported() > 0).then(|| node.disk().clone());
+        for batches in node.unsynced().filter(|_| may_survive) {
+            written.get_or_insert_with(|| node.disk().clone()).write(batches);
+        }
+        Some((node.disk.surviving(), written))
+    }
+
     /// Asks for a copy of the world when `peer` first reaches `position` or a later one.
     pub(crate) fn set_breakpoint(&mut self, peer: u64, position: Position) {
         (self.observer, self.journal) = (None, None);
@@ -88,7 +88,7 @@ impl World {
     fn check_breakpoint(&mut self, id: u64) {
         let Some(mut breakpoint) = self.breakpoint.take() else { return };
         let is_there =
-            ready_loop(self, id).is_some_and(|it| it.last.position() >= breakpoint.position);
+            self.ready_loop(id).is_some_and(|it| it.last.position() >= breakpoint.position);
         if is_there && breakpoint.peer == id && breakpoint.hit.is_none() {
             breakpoint.hit = Some(self.clone());
         }

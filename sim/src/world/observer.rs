@@ -28,18 +28,18 @@ impl Clone for Box<dyn Observer> {
     }
 }
 
-/// Gives a world its observer.
-pub fn set_observer(world: &mut World, observer: Box<dyn Observer>) {
-    world.observer = Some(observer);
-}
-
-/// The observer of a world, if it has one of this type.
-pub fn observer_of<T: Observer>(world: &World) -> Option<&T> {
-    let observer: &dyn Any = world.observer.as_deref()?;
-    observer.downcast_ref()
-}
-
 impl World {
+    /// Gives a world its observer.
+    pub fn set_observer(&mut self, observer: Box<dyn Observer>) {
+        self.observer = Some(observer);
+    }
+
+    /// The observer of a world, if it has one of this type.
+    pub fn observer<T: Observer>(&self) -> Option<&T> {
+        let observer: &dyn Any = self.observer.as_deref()?;
+        observer.downcast_ref()
+    }
+
     /// Gives this world an observer of the kind that `other` has, and the same checks.
     pub(crate) fn observe_like(&mut self, other: &Self) {
         if other.answers.is_some() {

@@ -1,6 +1,6 @@
 //! The ordinary log of etcd raft, under each logger.
 
-use raft_sim::internal::{propose_patterns, translate_logs};
+use raft_sim::internal::propose_patterns;
 use raft_sim::log_import::Patterns;
 use raft_sim::recording::{Recording, Symptom};
 
@@ -47,7 +47,7 @@ fn log(logger: &str, member: usize, sentences: &str) -> String {
 
 fn read(logs: &[String]) -> Recording {
     let logs: Vec<_> = ["a", "b", "c"].into_iter().zip(logs.iter().map(String::as_str)).collect();
-    let runs = translate_logs(&Patterns::read(&propose_patterns(&logs).unwrap()), &logs);
+    let runs = Patterns::read(&propose_patterns(&logs).unwrap()).translate_logs(&logs);
     assert_eq!(runs.len(), 1);
     Recording::read(&runs[0].text).unwrap()
 }

@@ -2,7 +2,6 @@
 //! message.
 
 use raft_sim::TextStyle;
-use raft_sim::internal::{doubts_about, log_lines_of, quotes_of, translate_logs};
 use raft_sim::log_import::Patterns;
 use raft_sim::recording::{Action, Recording, Symptom};
 
@@ -26,7 +25,7 @@ pub(crate) fn symptoms(recording: &Recording) -> Vec<Symptom> {
 }
 
 pub(crate) fn doubts(recording: &Recording) -> String {
-    doubts_about(recording, TextStyle::English).concat()
+    recording.doubts(TextStyle::English).concat()
 }
 
 /// Asserts that the recording stores this doubt, and shows it with its place and this key term.
@@ -34,7 +33,7 @@ pub(crate) fn doubts(recording: &Recording) -> String {
 pub(crate) fn assert_doubt(recording: &Recording, key: &str, place: &str, term: &str) {
     let stored = recording.to_string();
     assert!(stored.contains(&format!(r#""{key}":"{place}""#)), "{stored}");
-    let shown = doubts_about(recording, TextStyle::English);
+    let shown = recording.doubts(TextStyle::English);
     assert!(shown.iter().any(|it| it.contains(place) && it.contains(term)), "{shown:?}");
 }
 
@@ -72,8 +71,7 @@ fn a_peer_of_the_last_test_may_still_print() {
 #[test]
 fn logs_of_the_same_peers_are_separate_runs() {
     let (first, second) = ("1 S0 is a leader in term 1", "2 S1 is a leader in term 1");
-    let runs =
-        |other| translate_logs(&Patterns::read(PATTERNS), &[("a", first), ("b", other)]).len();
+    let runs = |other| Patterns::read(PATTERNS).translate_logs(&[("a", first), ("b", other)]).len();
     assert_eq!((runs(second), runs(first)), (1, 2));
 }
 
@@ -161,10 +159,10 @@ fn a_finding_quotes_its_lines_also_in_a_long_or_shared_recording() {
         let log = "1 S2 is a follower in term 1\n".repeat(others)
             + "2 S0 is a leader in term 1\n\n3 S1 is a leader in term 1";
         let shared = Recording::read(&read(&log).to_string()).unwrap();
-        let [first, second] = quotes_of(&shared, &shared.findings()[0]).map(Option::unwrap);
+        let [first, second] = shared.quotes_of(&shared.findings()[0]).map(Option::unwrap);
         assert_eq!(first.text(), Some("2 S0 is a leader in term 1"));
         assert_eq!(second.number, others as u64 + 3);
-        let lines = log_lines_of(&shared, shared.end().events);
+        let lines = shared.log_lines_of(shared.end().events);
         assert_eq!(lines, [format!("log:{}  3 S1 is a leader in term 1", second.number)]);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use raft_sim::internal::{all_scenarios, is_only_for_tasks};
+use raft_sim::internal::all_scenarios;
 use serde_json::{Value, json};
 
 use crate::copy::{copy_lab, replace_once, reshape_for};
@@ -77,7 +77,7 @@ fn wrong_options_are_refused_before_any_row() {
 #[test]
 fn the_scenarios_of_a_task_are_neither_listed_nor_run_for_a_lab() {
     let (folder, only_for_tasks) =
-        (lab(&[]), Vec::from_iter(all_scenarios().filter(|it| is_only_for_tasks(it))));
+        (lab(&[]), Vec::from_iter(all_scenarios().filter(|it| it.is_only_for_tasks())));
     let help = folder.run("help peers", 0);
     assert!(help.contains("refused-rival") && !only_for_tasks.is_empty());
     for it in only_for_tasks {

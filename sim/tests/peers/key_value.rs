@@ -5,7 +5,7 @@ use std::path::Path;
 use raft_labs::{ChildProgram, Lab, Service};
 use raft_sim::TextStyle::English;
 use raft_sim::checker::driver::{Defect, Directed, Plan, Program, Run};
-use raft_sim::internal::{Feature, advice_on, blame_for, needs_of};
+use raft_sim::internal::Feature;
 use raft_sim::recording::Symptom::{self, *};
 use serde_json::json;
 
@@ -21,7 +21,7 @@ fn example() -> String {
 
 #[track_caller]
 fn assert_reaches_and_survives_each_scenario(program: &Program) {
-    let is_for_store = |it: &Directed| needs_of(it).contains(&Feature::Store);
+    let is_for_store = |it: &Directed| it.needs().contains(&Feature::Store);
     for Directed { name, .. } in Directed::TABLE.iter().copied().filter(is_for_store) {
         let is_reached = (0..3).any(|seed| {
             let run = Run::new(program, &Plan::directed(name, seed)).unwrap();
@@ -104,8 +104,8 @@ mod with_go {
                 (0..3).map(run).find(|run| run.defect.is_some()).expect(mistake);
             assert_eq!(defect, Some(Defect::Rule(symptom)), "{mistake}");
             let finding = &recording.findings()[0];
-            assert_has(&advice_on(&recording, finding, English), &[advice]);
-            assert_has(blame_for(&recording, finding, English).unwrap(), &["in your service"]);
+            assert_has(&recording.advice_on(finding, English), &[advice]);
+            assert_has(recording.blame_for(finding, English).unwrap(), &["in your service"]);
         }
     }
 

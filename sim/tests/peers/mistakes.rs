@@ -5,7 +5,6 @@ use std::sync::Arc;
 use raft_labs::{ChildProgram, Lab, Service};
 use raft_sim::checker::driver::{Defect, Directed, Plan, Program, Run};
 use raft_sim::internal::verdict::Verdict;
-use raft_sim::internal::{features_of, needs_of, scenarios_for};
 use raft_sim::recording::Symptom;
 
 use crate::copy::{copy_lab, replace_once};
@@ -95,8 +94,7 @@ mod with_go {
         for lab in LABS {
             let program = build(lab, None);
             let first = Run::new(&program, &Plan::random(0)).unwrap();
-            let can_run =
-                |it: &Directed| needs_of(it).iter().all(|it| features_of(&first).contains(it));
+            let can_run = |it: &Directed| it.needs().iter().all(|it| first.features().contains(it));
             for Directed { name, .. } in Directed::TABLE.iter().copied().filter(can_run) {
                 let is_reached = (0..3).any(|seed| {
                     let run = Run::new(&program, &Plan::directed(name, seed)).unwrap();
@@ -160,7 +158,7 @@ mod with_go_long {
     #[ignore = "needs Go: cargo xtask test long-labs"]
     fn placeholders_in_heartbeats_are_no_mistake() {
         for (style, program) in with_placeholders(None) {
-            let directed = scenarios_for(&program).into_iter().map(|it| Plan::directed(it.name, 0));
+            let directed = program.scenarios().into_iter().map(|it| Plan::directed(it.name, 0));
             let random = (0..4).map(|seed| Plan { snapshots: true, ..Plan::random(seed) });
             for plan in directed.chain(random) {
                 let verdict = Verdict::of(&Run::new(&program, &plan).unwrap().recording);

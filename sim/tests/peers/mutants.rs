@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raft_labs::{ChildProgram, Lab, Service};
 use raft_sim::checker::driver::{Plan, Program, Run};
-use raft_sim::internal::{MessageRule, main_finding, scenarios_for};
+use raft_sim::internal::MessageRule;
 
 use crate::copy::copy_lab;
 use crate::peers::Folder;
@@ -62,7 +62,7 @@ fn first_failure(program: &Program, plans: impl Iterator<Item = Plan>) -> Option
 }
 
 fn rule_behind(run: &Run) -> Option<MessageRule> {
-    Some(main_finding(&run.recording)?.wrong_message.as_ref()?.rule)
+    Some(run.recording.main_finding()?.wrong_message.as_ref()?.rule)
 }
 
 mod with_go {
@@ -97,7 +97,7 @@ mod with_go_long {
     const RANDOM_RUNS: u64 = 12;
 
     fn search(program: &Program) -> Option<Run> {
-        let scenarios = scenarios_for(program);
+        let scenarios = program.scenarios();
         let directed =
             (0..3).flat_map(|seed| scenarios.iter().map(move |it| Plan::directed(it.name, seed)));
         let random =

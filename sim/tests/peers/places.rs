@@ -3,7 +3,6 @@
 mod with_go {
     use raft_labs::{ChildProgram, Lab};
     use raft_sim::checker::driver::{Plan, Program, Run};
-    use raft_sim::internal::quoted_facts;
     use raft_sim::internal::verdict::Cause;
 
     use crate::peers::verdicts::{Edit, lab};
@@ -43,7 +42,7 @@ mod with_go {
         let hint = "reply.ConflictIndex = rf.conflictIndex(args.PrevLogIndex)";
         let accepts = format!("{hint}; reply.Success = args.PrevLogIndex < rf.lastIncludedIndex");
         let recording = run("append-below-snapshot", ("replication.go", hint, &accepts)).recording;
-        let facts = quoted_facts(&recording, &recording.findings()[0]).into_iter();
+        let facts = recording.quoted_facts(&recording.findings()[0]).into_iter();
         let functions = facts.filter_map(|it| it.quote?.functions.into_iter().next());
         assert_eq!(Vec::from_iter(functions), ["AppendEntries", "commitTo"]);
     }

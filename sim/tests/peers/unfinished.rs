@@ -3,7 +3,6 @@
 mod with_go {
     use raft_labs::{ChildProgram, Lab};
     use raft_sim::checker::driver::{Defect, Plan, Program, Run};
-    use raft_sim::internal::scenarios_for;
     use raft_sim::recording::{Action, Symptom};
 
     use crate::copy::{copy_lab, replace_once};
@@ -41,7 +40,7 @@ mod with_go {
                 );
                 run.is_complete
             };
-            let mut missed: Vec<_> = scenarios_for(&program).iter().map(|it| it.name).collect();
+            let mut missed: Vec<_> = program.scenarios().iter().map(|it| it.name).collect();
             missed.retain(|name| !(0..3).any(|seed| is_complete(Plan::directed(name, seed))));
             assert!(missed.is_empty(), "{missed:?} without {lacks:?}");
             assert!((0..4).map(Plan::random).all(is_complete));

@@ -2,7 +2,6 @@
 
 use std::fs;
 
-use raft_sim::internal::{failed_assertion, opening_moment};
 use raft_sim::recording::Recording;
 use serde_json::{Value, json};
 
@@ -67,10 +66,10 @@ mod with_go {
 
         let file = folder.file(result["causes"][1]["file"].as_str().unwrap());
         let recording = Recording::read(&fs::read_to_string(file).unwrap()).unwrap();
-        let assertion = failed_assertion(&recording).unwrap();
-        assert_eq!(opening_moment(&recording), Some(assertion.moment));
+        let assertion = recording.failed_assertion().unwrap();
+        assert_eq!(recording.opening_moment(), Some(assertion.moment));
         let shared = Recording::read(&recording.to_string()).unwrap();
-        assert_eq!(failed_assertion(&shared), Some(assertion));
+        assert_eq!(shared.failed_assertion(), Some(assertion));
 
         replace_once(&folder.file("raft/election.go"), NAMES_NO_LEADER.2, NAMES_NO_LEADER.1);
         assert_eq!(statuses(&folder.result(CHECK, 1)), [(commit, "still there"), (lead, "fixed")]);

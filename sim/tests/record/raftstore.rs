@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use raft_sim::internal::{RecordedInput, inputs_of, raftstore_findings};
+use raft_sim::internal::RecordedInput;
 use raft_sim::recording::Recording;
 use serde_json::{Value, json};
 
@@ -59,7 +59,7 @@ impl Student {
 
     fn violated_rules(&self, test: &str) -> Vec<&'static str> {
         self.run("stress", &format!("-run {test} --seed 1"), 1);
-        raftstore_findings(&self.saved_recording()).iter().map(|it| it.rule.word()).collect()
+        self.saved_recording().raftstore_findings().iter().map(|it| it.rule.word()).collect()
     }
 
     fn line_at(&self, place: &str) -> String {
@@ -194,7 +194,7 @@ mod with_go {
         student.replace(APPLY, put, &format!("{put}; batch.WriteToDB(d.ctx.Engines.Kv) // first"));
         student.run("stress", "-run Restart2B --seed 1", 1);
         let recording = student.saved_recording();
-        let finding = raftstore_findings(&recording).remove(0);
+        let finding = recording.raftstore_findings().remove(0);
         assert_eq!(finding.rule.word(), "batch_written_twice");
         assert_eq!(finding.quote.unwrap().text(), Some("batch.WriteToDB(d.ctx.Engines.Kv)"));
         student.replace(APPLY, "// first", "; batch.Reset()");
@@ -210,7 +210,7 @@ mod with_go {
             let rule = format!("(raftstore: {rule},");
             assert_has(&text, &[&rule, words, "in a second run"]);
             let recording = student.saved_recording();
-            for finding in raftstore_findings(&recording) {
+            for finding in recording.raftstore_findings() {
                 let store = format!("store {}", finding.peer.unwrap());
                 assert_has(&finding.facts.to_lowercase(), &[&store]);
                 let chinese = finding.facts_in(raft_sim::TextStyle::Chinese);
@@ -228,7 +228,7 @@ mod with_go {
             student.run("stress", &format!("-run {test} --seed 1"), 1);
             let recording = student.saved_recording();
             assert!(!recording.header().incomplete, "{mistake}");
-            let (ready, wrong) = raftstore_findings(&recording)[0].phase.unwrap();
+            let (ready, wrong) = recording.raftstore_findings()[0].phase.unwrap();
             let words = Vec::from_iter(ready.phases.iter().map(|phase| phase.work.word()));
             assert_eq!(words[..=wrong].join(" "), order, "{mistake}");
             assert_eq!(ready.is_outside, mistake == "local-read");
@@ -243,12 +243,12 @@ mod with_go {
         let student = Student::with_raftstore(None, Some("response-without-type"));
         student.run("stress", "-run Restart2B --seed 1", 1);
         let recording = student.saved_recording();
-        let (ready, answer) = raftstore_findings(&recording)[0].phase.unwrap();
+        let (ready, answer) = recording.raftstore_findings()[0].phase.unwrap();
         let [before, saved, applied] = [0, 1, answer].map(|it| ready.disk_after(it).unwrap());
         assert!(before.commit < saved.commit);
         assert_eq!([saved.applied, applied.applied], [before.applied, saved.commit]);
         let acknowledges = |input: &RecordedInput<'_>| matches!(input, RecordedInput::Message(_, it) if it.index == Some(saved.commit));
-        assert!(inputs_of(&recording, ready).iter().any(acknowledges));
+        assert!(recording.inputs_of(ready).iter().any(acknowledges));
     }
 
     #[test]

@@ -1,9 +1,9 @@
 //! Which failures of many runs are listed, and in which order.
 
+use raft_sim::internal::read_recorded;
 use raft_sim::internal::verdict::{
     Cause, Causes, FailedRun, Failure, Group, Harm, TestFacts, Verdict,
 };
-use raft_sim::internal::{is_saved_for_panic, opening_moment, read_recorded};
 use raft_sim::recording::Recording;
 
 use crate::recording::{HEALTHY, recorded};
@@ -145,8 +145,8 @@ fn a_recording_opens_at_the_cause_that_it_was_saved_for() {
     for cause in causes {
         let saved = read_recorded(&cause.name_in(&recording.to_string()));
         let moment = cause.finding.map_or(recording.end(), |at| recording.findings()[at].moment());
-        assert_eq!(opening_moment(&saved), Some(moment));
-        assert_eq!(is_saved_for_panic(&saved), cause.harm == Harm::Crash);
+        assert_eq!(saved.opening_moment(), Some(moment));
+        assert_eq!(saved.is_saved_for_panic(), cause.harm == Harm::Crash);
         assert_eq!(Cause::named_in(&saved), Some(cause));
     }
 }

@@ -1,6 +1,5 @@
 //! Each check fails on a wrong run, and passes on a right one that looks alike.
 
-use raft_sim::internal::expect_only_elections;
 use raft_sim::recording::Symptom::{self, *};
 use raft_sim::recording::{Content, Recording};
 use raft_sim::{Evidence, Invariant, TextStyle};
@@ -134,7 +133,7 @@ fn in_the_part_on_elections_a_leader_counts_unless_its_term_is_over() {
     {
         let script = format!("{HEALTHY}{line}\n- expect since=0 peers=[0,1]");
         let mut recording = recorded(&script);
-        expect_only_elections(&mut recording);
+        recording.expect_only_elections();
         assert_eq!(recording.findings().first().map(|it| it.symptom), symptom);
     }
 }

@@ -2,7 +2,7 @@
 //! that looks alike.
 
 use raft_sim::TextStyle::{Chinese, English};
-use raft_sim::internal::{Cause, advice_on, blame_for, client_finding, coverage_of};
+use raft_sim::internal::Cause;
 use raft_sim::recording::Symptom::{self, *};
 use raft_sim::recording::{Content, Recording};
 
@@ -35,8 +35,8 @@ fn tells_apart(symptom: Symptom, script: &str, wrong: &str, right: &str) -> (Cau
     let finding = &recording.findings()[0];
     assert_eq!(finding.symptom, symptom);
     assert_eq!(Recording::read(&recording.to_string()).unwrap(), recording);
-    assert_ne!(advice_on(&recording, finding, English), advice_on(&recording, finding, Chinese));
-    let found = client_finding(&recording, finding).unwrap();
+    assert_ne!(recording.advice_on(finding, English), recording.advice_on(finding, Chinese));
+    let found = recording.client_finding(finding).unwrap();
     let needed = found.requests.iter().filter(|it| !it.is_context);
     (found.cause, needed.map(|it| it.request.id).collect())
 }
@@ -175,7 +175,7 @@ fn the_first_finding_decides_whose_fault_it_is() {
     let wrong = write(1, "put", "x", 2) + &read(2, 0, "z");
     let blames = |script: &str| {
         let recording = run(script);
-        let blame = |it| blame_for(&recording, it, English).unwrap().contains("in your service");
+        let blame = |it| recording.blame_for(it, English).unwrap().contains("in your service");
         recording.findings().iter().map(blame).collect::<Vec<_>>()
     };
     assert_eq!(blames(&wrong), [true]);
@@ -196,5 +196,5 @@ fn answers_in_a_damaged_file_are_not_judged_and_the_verdict_says_so() {
     assert!(Recording::read(&whole).unwrap().has(Content::Clients));
     let damaged = Recording::read(&whole.replace("\"op\":\"put\"", "\"op\":\"pat\"")).unwrap();
     assert!(damaged.findings().is_empty() && !damaged.has(Content::Clients));
-    assert_eq!((damaged.problems().len(), coverage_of(&damaged).met.undecided), (1, 1));
+    assert_eq!((damaged.problems().len(), damaged.coverage().met.undecided), (1, 1));
 }

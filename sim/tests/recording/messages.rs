@@ -2,7 +2,6 @@
 
 use raft_sim::TextStyle::{Chinese, English};
 use raft_sim::internal::MessageRule::{self, *};
-use raft_sim::internal::{advice_on, is_harmless, main_finding, quoted_facts};
 use raft_sim::recording::{Recording, Symptom};
 
 use crate::recording::{HEALTHY, file, made_by, recorded};
@@ -14,7 +13,7 @@ fn lab(script: &str) -> Recording {
 
 fn rule_in(script: &str) -> Option<MessageRule> {
     let recording = lab(script);
-    let message = main_finding(&recording)?.wrong_message.as_ref()?;
+    let message = recording.main_finding()?.wrong_message.as_ref()?;
     assert_ne!(message.headline(&recording, English), message.headline(&recording, Chinese));
     Some(message.rule)
 }
@@ -149,7 +148,7 @@ fn a_restarted_follower_may_commit_its_own_snapshot_in_any_handler() {
         let text = file(&script.replace('|', "\n"));
         let recording =
             Recording::read(&format!("{{\"recording\":1,\"tasks\":true}}\n{text}")).unwrap();
-        main_finding(&recording).map(|it| it.wrong_message.as_ref().map(|it| it.rule))
+        recording.main_finding().map(|it| it.wrong_message.as_ref().map(|it| it.rule))
     };
     assert_eq!([rule_with(1), rule_with(2)], [Some(Some(CommitBeyondRequest)), None]);
 }
@@ -158,9 +157,7 @@ fn a_restarted_follower_may_commit_its_own_snapshot_in_any_handler() {
 fn rule_behind_stall(start: &str, round: impl Fn(u64) -> String) -> Option<MessageRule> {
     let rounds: String = (3..23).map(|n| format!("@{} | {} |", n * 500, round(n))).collect();
     let recording = lab(&format!("{start} | {rounds} @11100 | - end passed=false"));
-    raft_sim::internal::stall_in(&recording)
-        .and_then(|it| it.wrong_message.as_ref())
-        .map(|message| message.rule)
+    recording.stall().and_then(|it| it.wrong_message.as_ref()).map(|message| message.rule)
 }
 
 #[test]
@@ -208,7 +205,7 @@ fn the_advice_on_the_harm_leads_to_the_line_that_sent_the_message() {
         "{DEPOSED} | 0 send id=20 to=1 type='append' term=2 entries=0 source=['raft.go:7']"
     );
     let alone = lab(&wrong);
-    assert!(is_harmless(&alone, &alone.findings()[0]));
+    assert!(alone.is_harmless(&alone.findings()[0]));
     assert_eq!(alone.findings()[0].symptom, Symptom::WrongMessage(SenderDoesNotLead));
     let sparse = recorded(&format!("{HEALTHY}{}", wrong.replace('|', "\n")));
     assert_eq!(sparse.findings(), [], "an unknown recorder may leave changes out");
@@ -217,7 +214,7 @@ fn the_advice_on_the_harm_leads_to_the_line_that_sent_the_message() {
         lab(&format!("{wrong} | 1 receive id=20; state role='follower'; log after=0 entries=[]"));
     let [finding] = harmed.findings() else { panic!("{:?}", harmed.findings()) };
     assert_eq!(finding.symptom, Symptom::CommittedEntryCut);
-    let advice = advice_on(&harmed, finding, English);
+    let advice = harmed.advice_on(finding, English);
     let message = finding.wrong_message.as_ref().unwrap();
     assert_eq!(message.rule, SenderDoesNotLead);
     let headline = message.headline(&harmed, English);
@@ -231,7 +228,7 @@ fn the_advice_on_the_harm_leads_to_the_line_that_sent_the_message() {
 #[test]
 fn a_harmless_finding_hides_no_other_of_its_invariant() {
     let recording = lab("0 state commit=0 | 1 state term=0");
-    assert_eq!(main_finding(&recording).unwrap().symptom, Symptom::TermFalls);
+    assert_eq!(recording.main_finding().unwrap().symptom, Symptom::TermFalls);
 }
 
 #[test]
@@ -266,7 +263,7 @@ fn a_wrong_message_is_quoted_among_the_facts_of_its_effect() {
         "{SECOND_ENTRY}; send id=20 to=1 type='append' term=1 index=1 entries=1 \
         | 1 receive id=20; {YES} source='a.go:1' | 0 receive id=21; state commit=2 source='a.go:2'"
     ));
-    let facts = quoted_facts(&recording, &recording.findings()[0]);
+    let facts = recording.quoted_facts(&recording.findings()[0]);
     let lines = Vec::from_iter(facts.iter().map(|it| Some(it.quote.as_ref()?.number)));
     assert_eq!(lines, [Some(1), None, Some(2)]);
 }
@@ -276,7 +273,7 @@ fn the_advice_on_an_entry_without_a_term_is_about_the_peer_that_appends_it() {
     for (peer, is_follower) in [(0, false), (1, true)] {
         let recording =
             made_by("TinyKV", &format!("{HEALTHY}{peer} log after=1 entries=[[0,'b']]"));
-        let advice = advice_on(&recording, &recording.findings()[0], English);
+        let advice = recording.advice_on(&recording.findings()[0], English);
         assert_eq!(advice.contains("follower"), is_follower, "{advice}");
     }
 }

@@ -1,8 +1,6 @@
 //! The Readys of a raftstore, and what other recordings show in their place.
 
-use raft_sim::internal::{
-    Reaction, RecordedInput, inputs_of, raftstore_findings, reaction_of, runs_in,
-};
+use raft_sim::internal::{Reaction, RecordedInput, runs_in};
 use raft_sim::recording::Recording;
 
 use super::file;
@@ -31,17 +29,17 @@ fn read(text: &str) -> Recording {
 }
 
 fn events_with_a_ready(recording: &Recording) -> Vec<u64> {
-    (0..=8).filter(|at| matches!(reaction_of(recording, 1, *at), Reaction::Ready(_))).collect()
+    (0..=8).filter(|at| matches!(recording.reaction_of(1, *at), Reaction::Ready(_))).collect()
 }
 
 #[test]
 fn a_finding_has_its_peer_its_phase_and_the_disk_of_that_time() {
     let recording = read(&run(READY));
-    let finding = &raftstore_findings(&recording)[0];
+    let finding = &recording.raftstore_findings()[0];
     let (ready, wrong) = finding.phase.unwrap();
     assert_eq!((finding.peer, ready.phases[wrong].work.word()), (Some(1), "send"));
     assert_eq!([1, 2, 5].map(|count| ready.disk_after(count).unwrap().last_index), [0, 1, 1]);
-    assert!(matches!(inputs_of(&recording, ready)[..], [RecordedInput::Message(0, _)]));
+    assert!(matches!(recording.inputs_of(ready)[..], [RecordedInput::Message(0, _)]));
 }
 
 #[test]
@@ -53,7 +51,7 @@ fn a_finding_that_points_to_nothing_stays_a_finding() {
         (r#""about":"#, r#""about":3,"other":"#, None),
     ] {
         let recording = read(&run(READY).replace(old, new));
-        let finding = &raftstore_findings(&recording)[0];
+        let finding = &recording.raftstore_findings()[0];
         assert_eq!((finding.peer, finding.phase), (peer, None), "{new}");
     }
 }
@@ -85,7 +83,7 @@ fn a_ready_is_shown_from_its_end_to_the_next_start_on_any_clock() {
 #[test]
 fn without_a_ready_a_peer_has_its_last_input_and_what_followed() {
     let recording = read(&run("state"));
-    let seen = |peer, events| match reaction_of(&recording, peer, events) {
+    let seen = |peer, events| match recording.reaction_of(peer, events) {
         Reaction::Lines { input, outputs } => (input, outputs.len()),
         Reaction::Ready(ready) => panic!("{ready:?}"),
     };
@@ -104,7 +102,7 @@ fn the_facts_of_a_finding_are_translated_with_their_values() {
     let translated = "在 store 1 上，日志止于 7，但条目 6（任期 5）不在磁盘上。";
     for texts in [[known, translated], ["Of a later version."; 2]] {
         let recording = read(&run(READY).replace("early", texts[0]));
-        let finding = &raftstore_findings(&recording)[0];
+        let finding = &recording.raftstore_findings()[0];
         assert_eq!([English, Chinese].map(|style| finding.facts_in(style)), texts);
     }
 }

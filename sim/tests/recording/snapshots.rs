@@ -1,7 +1,6 @@
 //! The checks of snapshots. Each fails on a wrong run, and passes on a right one that looks alike.
 
 use raft_sim::TextStyle::English;
-use raft_sim::internal::{advice_on, coverage_of};
 use raft_sim::recording::Recording;
 use raft_sim::recording::Symptom::{self, *};
 
@@ -24,7 +23,7 @@ fn tells_apart(symptom: Symptom, script: &str, wrong: &str, right: &str) -> Stri
     let recording = lab(&script.replace('?', wrong));
     let finding = &recording.findings()[0];
     assert_eq!(finding.symptom, symptom);
-    format!("{} {}", recording.headline(finding, English), advice_on(&recording, finding, English))
+    format!("{} {}", recording.headline(finding, English), recording.advice_on(finding, English))
 }
 
 #[test]
@@ -88,7 +87,7 @@ fn wrong_bytes_are_blamed_on_the_peer_that_lost_them() {
 fn snapshots_that_are_made_installed_and_loaded_count_apart() {
     let recording =
         lab("0 snapshot index=4 | 2 snapshot index=4 | 0 crash | 0 start; snapshot index=4");
-    let met = coverage_of(&recording).met;
+    let met = recording.coverage().met;
     assert_eq!(
         (met.snapshots_made, met.snapshots_installed, met.crashes, met.elections),
         (1, 1, 1, 1)

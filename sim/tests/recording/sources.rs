@@ -1,7 +1,6 @@
 //! A finding quotes the user's lines, and its advice fits the peer's role and the course.
 
 use raft_sim::TextStyle::English;
-use raft_sim::internal::{add_quotes, advice_on, quoted_facts, quotes_of};
 use raft_sim::recording::{Recording, Symptom};
 
 use crate::recording::{HEALTHY, made_by, recorded};
@@ -9,7 +8,7 @@ use crate::recording::{HEALTHY, made_by, recorded};
 fn advice(course: &str, script: &str) -> (Symptom, String) {
     let recording = made_by(course, &format!("{HEALTHY}{}", script.replace('|', "\n")));
     let finding = &recording.findings()[0];
-    (finding.symptom, advice_on(&recording, finding, English))
+    (finding.symptom, recording.advice_on(finding, English))
 }
 
 #[test]
@@ -20,12 +19,12 @@ fn a_fact_quotes_the_line_that_made_it_true_and_the_file_keeps_only_such_lines()
          1 state term=3 commit=4 source=['raft.go:30','raft.go:40']",
     );
     let file: String = (1..50).map(|number| format!("\tline {number}\r\n")).collect();
-    add_quotes(&mut recording, "raft", &|name| (name == "raft.go").then(|| file.clone()));
+    recording.add_quotes("raft", &|name| (name == "raft.go").then(|| file.clone()));
     let text = recording.to_string();
     assert!(!text.contains("line 20") && !text.contains("line 13"), "{text}");
     let saved = Recording::read(&text).unwrap();
     assert_eq!(saved, recording);
-    let quotes = quotes_of(&saved, &saved.findings()[0]).map(Option::unwrap);
+    let quotes = saved.quotes_of(&saved.findings()[0]).map(Option::unwrap);
     assert_eq!(quotes.each_ref().map(|quote| quote.text()), [Some("line 10"), Some("line 30")]);
     assert_eq!(quotes[1].around.len(), 5);
 }
@@ -34,7 +33,7 @@ fn a_fact_quotes_the_line_that_made_it_true_and_the_file_keeps_only_such_lines()
 fn a_fact_without_a_source_borrows_none_and_a_strange_source_is_no_damage() {
     let recording =
         recorded("1 state commit=4 source='a.go:1'\n1 state commit=5\n1 state commit=3 source=7");
-    assert_eq!(quotes_of(&recording, &recording.findings()[0]), [None, None]);
+    assert_eq!(recording.quotes_of(&recording.findings()[0]), [None, None]);
 }
 
 #[test]
@@ -73,7 +72,7 @@ fn a_second_vote_quotes_the_line_that_has_cleared_the_first_unless_a_restart_has
              1 state vote=-1 source='a.go:2'
              1 state vote=2; send id=9 to=2 type='vote_response' term=1 reject=false"
         ));
-        let facts = quoted_facts(&recording, &recording.findings()[0]);
+        let facts = recording.quoted_facts(&recording.findings()[0]);
         facts.into_iter().filter_map(|fact| fact.quote).any(|quote| quote.number == 2)
     };
     assert!(is_quoted(""));

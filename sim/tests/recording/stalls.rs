@@ -2,8 +2,8 @@
 
 use raft_sim::TextStyle::{Chinese, English};
 use raft_sim::internal::Diagnosis::{self, *};
+use raft_sim::internal::Refusal;
 use raft_sim::internal::verdict::{Cause, Failure};
-use raft_sim::internal::{Refusal, expect_only_elections, stall_in};
 use raft_sim::recording::{Recording, Symptom};
 
 use crate::recording::{HEALTHY, made_by};
@@ -33,7 +33,7 @@ fn run(start: &str, round: &str, passed: bool) -> Recording {
 /// The diagnosis of the chosen row. Its explanation must carry these values, and be translated.
 #[track_caller]
 fn diagnosis(recording: &Recording, parts: &[&str]) -> Diagnosis {
-    let Some(stall) = stall_in(recording) else { panic!("no stall") };
+    let Some(stall) = recording.stall() else { panic!("no stall") };
     let row = &stall.rows[stall.chosen];
     let [english, chinese] = [English, Chinese].map(|style| {
         let it = row.explanation(recording, style).unwrap();
@@ -75,7 +75,7 @@ fn a_stall_does_not_deny_a_violation_of_the_raftstore() {
     for (rule, is_safe) in [("replicas_differ", false), ("never_answered", true)] {
         let recording =
             run(&format!("{WITHOUT_PEER_2}- note kind='{rule}' text='k'"), &beat, false);
-        let headline = stall_in(&recording).unwrap().headline(English);
+        let headline = recording.stall().unwrap().headline(English);
         assert_eq!(headline.starts_with("No safety violation"), is_safe, "{headline}");
     }
 }
@@ -152,7 +152,7 @@ fn only_the_recorder_says_that_a_thread_waits_for_its_own_lock() {
         );
         let recording = run(&stuck, &exchange("type='append' index=1 entries=1", ""), false);
         let saved = Recording::read(&recording.to_string()).unwrap();
-        let stall = stall_in(&saved).unwrap();
+        let stall = saved.stall().unwrap();
         stall.rows[stall.chosen].main_quote(&saved).unwrap().number
     };
     assert_eq!([false, true].map(blames), [21, 7]);
@@ -185,7 +185,7 @@ fn a_leader_that_yields_to_an_earlier_campaign_has_not_ended_its_own_term() {
     let round = "0 state term=#0 role='candidate' | 1 state term=#1 role='candidate' \
         | 0 state role='leader' | 0 state term=#1 role='follower'";
     let recording = run("", round, false);
-    let stall = stall_in(&recording).unwrap();
+    let stall = recording.stall().unwrap();
     assert!(matches!(stall.rows[stall.chosen].diagnosis, FollowerImpatient { .. }), "{stall:?}");
 }
 
@@ -236,7 +236,7 @@ fn both_sides_of_each_exchange_are_quoted_in_the_order_of_time() {
         let recording = refused_after_snapshot(start, round);
         let found = diagnosis(&recording, &[]);
         assert!(matches!(found, Refused { why: Refusal::LogEnds { last: 1 }, .. }), "{found:?}");
-        let row = &stall_in(&recording).unwrap().rows[2];
+        let row = &recording.stall().unwrap().rows[2];
         let lines = Vec::from_iter(row.quoted(&recording).iter().map(|(_, quote)| quote.number));
         assert_eq!(lines, [1, 2, 3, 4]);
         assert_eq!(row.main_quote(&recording).unwrap().number, 4);
@@ -257,12 +257,12 @@ fn a_stall_is_found_by_its_released_key() {
 #[test]
 fn a_raft_that_only_elects_is_accused_only_of_its_elections() {
     let mut behind = refused_after_snapshot("", "");
-    expect_only_elections(&mut behind);
-    assert_eq!(stall_in(&behind), None);
+    behind.expect_only_elections();
+    assert_eq!(behind.stall(), None);
     let mut both = run("1 log after=0 entries=[] | 1 state commit=0 | 2 state term=0", "", true);
     let symptoms = |it: &Recording| Vec::from_iter(it.findings().iter().map(|it| it.symptom));
     assert_eq!(symptoms(&both).len(), 3);
-    expect_only_elections(&mut both);
+    both.expect_only_elections();
     assert_eq!(symptoms(&both), [Symptom::TermFalls]);
     assert!(both.missing_for(Symptom::CommittedEntryCut.invariant()).is_some());
     assert_eq!(Recording::read(&both.to_string()).unwrap().findings(), both.findings());
@@ -277,9 +277,9 @@ fn the_first_store_that_is_still_blocked_explains_the_stall() {
     let blocked = format!("{WITHOUT_PEER_2}{blocked} | 2 blocked how='returned'");
     let second = run(&blocked, "", false);
     assert!(matches!(diagnosis(&second, &[]), StoreBlocked { store: 1, .. }));
-    let stall = stall_in(&second).unwrap();
+    let stall = second.stall().unwrap();
     assert_eq!(stall.rows[stall.chosen].main_quote(&second).unwrap().number, 2);
     let none = run(&format!("{blocked} | 1 blocked how='returned'"), "", false);
     assert!(!matches!(diagnosis(&none, &[]), StoreBlocked { .. }));
-    assert_eq!(stall_in(&run(&blocked, "", true)), None);
+    assert_eq!(run(&blocked, "", true).stall(), None);
 }

@@ -14,7 +14,6 @@ mod terminal;
 
 use std::ops::RangeInclusive;
 
-use raft_sim::internal::main_finding;
 use raft_sim::internal::stages::{Job, JobUpdate, Outcome, QuickJs, Shown, StageCheck, do_job};
 use raft_sim::recording::Recording;
 
@@ -89,7 +88,7 @@ impl Checked {
             Outcome::Passed => "passed".into(),
             Outcome::Failed => {
                 let recording = self.recording.as_ref().unwrap();
-                let Some(finding) = main_finding(recording) else { return "stall".into() };
+                let Some(finding) = recording.main_finding() else { return "stall".into() };
                 match finding.wrong_message.as_ref() {
                     Some(message) => format!("{:?}", message.rule),
                     None => format!("{:?}", finding.symptom),

@@ -2,7 +2,6 @@
 //! nightly tests also show that they pass all earlier stages.
 
 use super::*;
-use raft_sim::internal::quotes_of;
 
 /// A name, a check that finds it, its outcome, and a text of the solution with its
 /// replacement.
@@ -175,14 +174,14 @@ fn each_unsafe_design_fails_the_check_that_is_made_for_it() {
 fn a_message_that_a_helper_sends_has_the_line_of_the_caller() {
     let recording =
         record(&replaced(REFERENCE, "isFree && (", "("), "two-candidates").recording.unwrap();
-    let [_, second] = quotes_of(&recording, &recording.findings()[0]).map(Option::unwrap);
+    let [_, second] = recording.quotes_of(&recording.findings()[0]).map(Option::unwrap);
     assert_eq!(second.text(), Some("this.tell(m.from, \"RequestVoteReply\", { voteGranted });"));
 }
 
 #[test]
 fn a_failure_has_the_lines_that_did_its_two_facts() {
     let recording = record(&solution_of(5), "old-entries").recording.unwrap();
-    let quotes = quotes_of(&recording, &recording.findings()[0]).map(Option::unwrap);
+    let quotes = recording.quotes_of(&recording.findings()[0]).map(Option::unwrap);
     assert_eq!(quotes[0].text(), Some("this.role = \"leader\";"));
     assert_eq!(quotes[1].text(), Some("if (index > this.commitIndex) this.commitIndex = index;"));
     assert_eq!(quotes[1].functions[..2], ["commitTo", "advanceCommit"]);

@@ -1,7 +1,8 @@
 //! What a shown run tells beside its recording: slips of JavaScript, and the student's own fields.
 
 use raft_sim::TextStyle;
-use raft_sim::internal::{Diagnosis, stages::Mistake, stall_in};
+use raft_sim::internal::Diagnosis;
+use raft_sim::internal::stages::Mistake;
 
 use super::*;
 
@@ -54,7 +55,7 @@ fn a_raft_that_never_applies_is_told_so() {
     let Checked { recording, run, .. } =
         record(&replaced(REFERENCE, "    this.lastApplied = 0;\n", ""), "first-commands");
     let recording = recording.unwrap();
-    let stall = stall_in(&recording).unwrap();
+    let stall = recording.stall().unwrap();
     let advice =
         stall.rows[stall.chosen].explanation(&recording, TextStyle::English).unwrap().advice;
     assert!(advice.contains("this.apply") && advice.contains("never"), "{advice}");
@@ -65,7 +66,7 @@ fn a_raft_that_never_applies_is_told_so() {
 #[test]
 fn what_never_happened_is_not_called_unrecorded() {
     let recording = record(SKELETON, "first-election").recording.unwrap();
-    let stall = stall_in(&recording).unwrap();
+    let stall = recording.stall().unwrap();
     for row in &stall.rows {
         assert!(!matches!(row.diagnosis, Diagnosis::Unrecorded(_)), "{row:?}");
     }

@@ -1,7 +1,6 @@
 //! Correct Rafts pass, and a stage asks for no more and no less than it teaches.
 
 use raft_sim::internal::stages::STAGES;
-use raft_sim::internal::stall_in;
 
 use super::*;
 
@@ -93,7 +92,7 @@ fn a_partial_solution_passes_whatever_its_timers_draw() {
 fn the_skeleton_passes_nothing_and_is_told_that_nobody_campaigns() {
     let all = check_stages(SKELETON, 1..=1);
     assert_eq!(not_passed(&all).len(), STAGES[0].len());
-    let Some(stall) = stall_in(all[0].recording.as_ref().unwrap()) else {
+    let Some(stall) = all[0].recording.as_ref().unwrap().stall() else {
         panic!("no stall");
     };
     assert_eq!(format!("{:?}", stall.rows[stall.chosen].diagnosis), "NobodyCampaigns");

@@ -1,6 +1,5 @@
 //! The clients of a student's store, and live play with one.
 
-use raft_sim::internal::{requests_in, step_of_fact};
 use raft_sim::recording::{Action, AnswerOutcome, ClientAction};
 use raft_sim::{Command, Op, TimedCommand};
 
@@ -57,7 +56,7 @@ fn a_client_repeats_a_write_only_from_the_stage_of_retries_on() {
     let gives_up = |check| {
         let recording = record(REFERENCE, check).recording.unwrap();
         let answers = answers_in(&recording);
-        assert_eq!(answers.len(), requests_in(&recording).len());
+        assert_eq!(answers.len(), recording.requests().len());
         answers.iter().any(|(outcome, _)| *outcome == AnswerOutcome::Maybe)
     };
     assert!(gives_up("store-restart") && !gives_up("lost-answer"));
@@ -69,6 +68,6 @@ fn a_wrong_reply_has_the_line_that_gave_it() {
     let code =
         replaced(REFERENCE, "onRequest(request) {", &format!("onRequest(request) {{\n{reply}"));
     let recording = record(&code, "store-restart").recording.unwrap();
-    let step = step_of_fact(&recording, main_finding(&recording).unwrap(), 1).unwrap();
+    let step = recording.step_of_fact(recording.main_finding().unwrap(), 1).unwrap();
     assert_eq!((1..).zip(code.lines()).find(|(_, it)| *it == reply).unwrap().0, step.lines[0]);
 }

@@ -1,6 +1,5 @@
 //! "Why?" inside a peer: the event behind its `Ready`, or what a name is for and what last changed it.
 
-use raft_sim::internal::inside::ready_loop;
 use yew::prelude::*;
 
 use super::why::Why;
@@ -36,7 +35,7 @@ pub(super) fn WhyInside(WhyInsideProps { dialog, question }: &WhyInsideProps) ->
     let (world, events) = &*asked;
     // The timeline can explain only an event that it has reached.
     let known = |event: u64| (1..=*events).contains(&event).then_some(Topic::Event(event));
-    let of_ready = ready_loop(world, peer).and_then(|it| known(it.last.event));
+    let of_ready = world.ready_loop(peer).and_then(|it| known(it.last.event));
     let first = question.name.map(Topic::Name).or(of_ready);
     let topic = use_state_eq(|| first.unwrap_or(Topic::Name(Name::Ready)));
     let show = |next: Topic| {

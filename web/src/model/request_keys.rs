@@ -1,7 +1,7 @@
 //! The keys that a client's request reads or writes, and the entries that it became.
 
 use raft_core::EntryId;
-use raft_sim::internal::{Proposal, attempts_of};
+use raft_sim::internal::Proposal;
 use raft_sim::{Op, Request, World};
 
 pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
@@ -16,7 +16,7 @@ pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
 
 /// The entries that leaders have made of a request.
 pub fn proposals_of(request: &Request) -> &[Proposal] {
-    attempts_of(request).map_or(&[], |attempts| &attempts.proposals)
+    request.recorded_attempts().map_or(&[], |attempts| &attempts.proposals)
 }
 
 /// Returns the request that an entry was made of, if the world remembers it.

@@ -5,10 +5,7 @@
 //! clients' history in *Store*. Every view that says whether an invariant holds asks it.
 
 use raft_sim::internal::verdict::{Failure, Verdict};
-use raft_sim::internal::{
-    CheckTiming, FailedAssertion, InvariantRow, RaftstoreFinding, failed_assertion, is_about_stall,
-    main_finding, peer_behind, raftstore_findings, reported_violations,
-};
+use raft_sim::internal::{CheckTiming, FailedAssertion, InvariantRow, RaftstoreFinding};
 use raft_sim::recording::{Content, Finding};
 use raft_sim::search::{RunVerdict, loses_durable_data};
 use raft_sim::timeline::Timeline;
@@ -87,7 +84,7 @@ impl<'a> ChecksView<'a> {
     pub(crate) fn of(simulation: &'a Simulation, judged: Option<&'a RunVerdict>) -> Self {
         let timeline = simulation.timeline();
         let mut breaches = found_by_world(simulation);
-        let reported = reported_violations(timeline).iter().map(|reported| Breach {
+        let reported = timeline.reported_violations().iter().map(|reported| Breach {
             violation: &reported.violation,
             moment: Some(reported.moment),
             has_happened: reported.moment.events <= timeline.moment().events,
@@ -145,7 +142,7 @@ impl<'a> ChecksView<'a> {
     }
 
     fn raftstore_findings(&self) -> Vec<RaftstoreFinding<'a>> {
-        self.simulation.world().recording().map_or_else(Vec::new, |it| raftstore_findings(it))
+        self.simulation.world().recording().map_or_else(Vec::new, |it| it.raftstore_findings())
     }
 
     /// The times of all violations on the shown branch.
@@ -262,13 +259,13 @@ pub(crate) fn finding_here(world: &World) -> Option<&Finding> {
 
 /// The rule of TinyKV's raftstore that the last event of a recording reports as violated.
 pub(crate) fn raftstore_finding_here(world: &World) -> Option<RaftstoreFinding<'_>> {
-    let mut all = raftstore_findings(world.recording()?).into_iter();
+    let mut all = world.recording()?.raftstore_findings().into_iter();
     all.find(|finding| finding.moment.events == world.events_handled())
 }
 
 /// The assertion of a unit test that fails in the last event of a recording.
 pub(crate) fn assertion_here(world: &World) -> Option<FailedAssertion> {
-    failed_assertion(world.recording()?).filter(|it| it.moment.events == world.events_handled())
+    world.recording()?.failed_assertion().filter(|it| it.moment.events == world.events_handled())
 }
 
 /// The machine of the peer that [`raftstore_finding_here`] or [`assertion_here`] names.
@@ -280,9 +277,10 @@ pub(crate) fn culprit_here(world: &World) -> Option<u64> {
 /// The finding whose lines the code editor marks. Live play does not show one before its time.
 pub(crate) fn shown_finding(world: &World, is_live: bool) -> Option<&Finding> {
     let recording = world.recording()?;
-    let main = if is_live { world.findings().first() } else { main_finding(recording) };
+    let main = if is_live { world.findings().first() } else { recording.main_finding() };
     // The context panel shows a stall as a table, not as two facts.
-    let is_stall = |it: &Finding| it.violation.invariant.is_liveness() && is_about_stall(recording);
+    let is_stall =
+        |it: &Finding| it.violation.invariant.is_liveness() && recording.is_about_stall();
     finding_here(world).or(main).filter(|finding| !is_stall(finding))
 }
 
@@ -291,7 +289,7 @@ pub(crate) fn violation_peers(world: &World) -> Vec<u64> {
     if let Some(finding) = finding_here(world) {
         // The facts of a finding about clients name no peer.
         let serving = world.recording().and_then(|recording| {
-            Some(recording.id_of(peer_behind(recording, finding)?)).filter(|id| *id != 0)
+            Some(recording.id_of(recording.peer_behind(finding)?)).filter(|id| *id != 0)
         });
         return serving.map_or_else(|| finding.violation.peers(), |id| vec![id]);
     }

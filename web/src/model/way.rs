@@ -8,7 +8,7 @@ use raft_core::EntryId;
 use raft_core::eraftpb::MessageType::{
     self, MsgAppend, MsgAppendResponse, MsgHeartbeat, MsgReadIndex, MsgReadIndexResp, MsgSnapshot,
 };
-use raft_sim::internal::{ReplyKind, committed_term, rules_out};
+use raft_sim::internal::ReplyKind;
 use raft_sim::timeline::{FlightRow, Mark, MarkKind, Tape, Timeline};
 use raft_sim::{EventKind, Op, World, sorting};
 
@@ -258,7 +258,7 @@ pub(crate) fn fate_of_entry(timeline: &Timeline, id: EntryId) -> (Ending, Option
     // After lost data, another entry may have been committed at this index first.
     let is_own = |mark: &&Mark| {
         mark.term == id.term
-            || committed_term(world, id.index) == Some(id.term)
+            || world.committed_term(id.index) == Some(id.term)
             || world.recording().is_some()
     };
     (ending, commit.filter(|_| is_seen).filter(is_own).map(|mark| mark.at_us))
@@ -270,10 +270,10 @@ fn ending_of(world: &World, id: EntryId, commit: Option<&Mark>) -> Ending {
     if logs.any(|log| log.committed() >= id.index && log.holds(id)) {
         return Ending::Done;
     }
-    if let Some(term) = committed_term(world, id.index) {
+    if let Some(term) = world.committed_term(id.index) {
         return if term == id.term { Ending::Done } else { Ending::Failed };
     }
-    if world.nodes().any(|(_, node)| rules_out(node, id)) {
+    if world.nodes().any(|(_, node)| node.rules_out(id)) {
         return Ending::Failed;
     }
     match commit {

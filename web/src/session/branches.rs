@@ -1,6 +1,5 @@
 //! Keeps and removes branches. Both destroy work, so both offer an Undo.
 
-use raft_sim::internal::restore_branches;
 use raft_sim::timeline::TimelineError;
 
 use super::{Session, SessionAction};
@@ -37,7 +36,7 @@ impl Session {
         let count = removed.len();
         self.offer_undo_in_run(
             move |lang| lang.branches_removed(count),
-            |session| restore_branches(session.simulation.borrow_mut().timeline_mut(), removed),
+            |session| session.simulation.borrow_mut().timeline_mut().restore_branches(removed),
         );
         Ok(())
     }

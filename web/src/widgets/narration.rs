@@ -1,6 +1,5 @@
 //! The narration under the cluster picture. It says what just happened in the run, and why.
 
-use raft_sim::internal::{raftstore_findings, stall_in};
 use raft_sim::recording::{Observation, Symptom};
 use raft_sim::{Happening, HappeningKind, World};
 use yew::prelude::*;
@@ -74,7 +73,7 @@ impl NarrationView {
     /// Describes the stall of a recording, at the moment of its failure.
     fn of_stall(world: &World, lang: Lang) -> Option<Self> {
         let recording = world.recording()?;
-        let stall = stall_in(recording)?;
+        let stall = recording.stall()?;
         let style = lang.into();
         let output = recording.test_result().and_then(|(_, text)| text.lines().next());
         let why =
@@ -90,7 +89,7 @@ impl NarrationView {
     /// Names the raftstore's rule that this event reports as violated. The facts are too long for
     /// a caption, and the panel has them.
     fn of_raftstore_finding(world: &World, event: u64, lang: Lang) -> Option<Self> {
-        let findings = raftstore_findings(world.recording()?);
+        let findings = world.recording()?.raftstore_findings();
         let rule = findings.iter().find(|finding| finding.moment.events == event)?.rule;
         Some(Self { what: rule.headline(lang.into()).into(), broken: true, ..Self::default() })
     }

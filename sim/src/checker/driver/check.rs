@@ -34,9 +34,11 @@ fn hello_of(program: &Program) -> Hello {
     cluster.say_hello().map(|()| cluster.history.hello).unwrap_or_default()
 }
 
-/// The stage that a program announces.
-pub fn announced_stage(program: &Program) -> Option<u64> {
-    hello_of(program).stage
+impl Program {
+    /// The stage that a program announces.
+    pub fn announced_stage(&self) -> Option<u64> {
+        hello_of(self).stage
+    }
 }
 
 /// Returns true if the program announces a key-value service.
@@ -44,52 +46,56 @@ fn has_store(program: &Program) -> bool {
     hello_of(program).store.is_some()
 }
 
-/// The scenarios that the program can run. An unfinished lab begins with the small ones of the stages.
-pub fn scenarios_for(program: &Program) -> Vec<Directed> {
-    let hello = hello_of(program);
-    let small = if hello.has_commands() && hello.has_restarts() { &[][..] } else { &FOR_STAGES };
-    small.iter().chain(Directed::TABLE).copied().filter(|it| it.fits(&hello)).collect()
-}
-
-/// Checks a program's answers in a few runs. This does not check the rules of Raft; the search
-/// does.
-///
-/// # Errors
-/// The program cannot be started, or the check was interrupted.
-pub fn check_protocol(program: &Program) -> Result<Vec<Check>, ChildError> {
-    let check = |name, problem| Check { name, problem };
-    let well_formed = |problem| check("each question gets a valid answer", problem);
-    let quiet = Plan::directed(if has_store(program) { "store-restart" } else { "all-restart" }, 0);
-    let random = (0..RANDOM_RUNS).map(|seed| Plan { snapshots: true, ..Plan::random(seed) });
-    let mut runs = Vec::new();
-    for plan in [quiet.clone(), quiet].into_iter().chain(random) {
-        let run = Run::new(program, &plan)?;
-        if let Some(Defect::Child(error)) = &run.defect {
-            return Ok(vec![well_formed(Some(error.to_string()))]);
-        }
-        runs.push(run);
+impl Program {
+    /// The scenarios that the program can run. An unfinished lab begins with the small ones of the stages.
+    pub fn scenarios(&self) -> Vec<Directed> {
+        let hello = hello_of(self);
+        let small =
+            if hello.has_commands() && hello.has_restarts() { &[][..] } else { &FOR_STAGES };
+        small.iter().chain(Directed::TABLE).copied().filter(|it| it.fits(&hello)).collect()
     }
-    let in_any_run =
-        |find: fn(&[Event]) -> _| runs.iter().find_map(|run| find(run.recording.events()));
-    let receiver = runs.iter().find_map(|run| run.unknown_receiver);
-    let difference = runs[0].stored.first_difference(&runs[1].stored);
-    Ok(vec![
-        well_formed(None),
-        check("a peer reports its state at the start", in_any_run(incomplete_start)),
-        check(
-            "messages go to peers",
-            receiver.map(|to| format!("peer {to} is not listed in `hello`")),
-        ),
-        check("messages have the fields that the rules need", in_any_run(incomplete_message)),
-        check(
-            "a leader, its log, commits and applies are reported",
-            no_progress(runs[0].recording.events()),
-        ),
-        check(
-            "the same questions get the same answers",
-            difference.map(|lines| format!("derive all random numbers from `seed`\n{lines}")),
-        ),
-    ])
+
+    /// Checks a program's answers in a few runs. This does not check the rules of Raft; the search
+    /// does.
+    ///
+    /// # Errors
+    /// The program cannot be started, or the check was interrupted.
+    pub fn check_protocol(&self) -> Result<Vec<Check>, ChildError> {
+        let check = |name, problem| Check { name, problem };
+        let well_formed = |problem| check("each question gets a valid answer", problem);
+        let quiet =
+            Plan::directed(if has_store(self) { "store-restart" } else { "all-restart" }, 0);
+        let random = (0..RANDOM_RUNS).map(|seed| Plan { snapshots: true, ..Plan::random(seed) });
+        let mut runs = Vec::new();
+        for plan in [quiet.clone(), quiet].into_iter().chain(random) {
+            let run = Run::new(self, &plan)?;
+            if let Some(Defect::Child(error)) = &run.defect {
+                return Ok(vec![well_formed(Some(error.to_string()))]);
+            }
+            runs.push(run);
+        }
+        let in_any_run =
+            |find: fn(&[Event]) -> _| runs.iter().find_map(|run| find(run.recording.events()));
+        let receiver = runs.iter().find_map(|run| run.unknown_receiver);
+        let difference = runs[0].stored.first_difference(&runs[1].stored);
+        Ok(vec![
+            well_formed(None),
+            check("a peer reports its state at the start", in_any_run(incomplete_start)),
+            check(
+                "messages go to peers",
+                receiver.map(|to| format!("peer {to} is not listed in `hello`")),
+            ),
+            check("messages have the fields that the rules need", in_any_run(incomplete_message)),
+            check(
+                "a leader, its log, commits and applies are reported",
+                no_progress(runs[0].recording.events()),
+            ),
+            check(
+                "the same questions get the same answers",
+                difference.map(|lines| format!("derive all random numbers from `seed`\n{lines}")),
+            ),
+        ])
+    }
 }
 
 fn incomplete_start(events: &[Event]) -> Option<String> {

@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 use super::error::{ChildError, shortened};
 use super::run::{Defect, Run};
 use super::text::Text;
-use crate::recording::facts::stall_in;
 
 /// Why a script cannot go on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,7 +55,7 @@ impl Mistake {
         let mut mistake = reported.unwrap_or_else(|| Self::of_error(error));
         mistake.at_us.get_or_insert(run.recording.end_us());
         // The analysis of a stall says why there is a flood.
-        (mistake.kind != "flood" || stall_in(&run.recording).is_none()).then_some(mistake)
+        (mistake.kind != "flood" || run.recording.stall().is_none()).then_some(mistake)
     }
 
     /// The slips of JavaScript that the runtime has noticed in a run with sources. They end no run.

@@ -39,7 +39,7 @@ mod stored;
 pub(crate) mod text;
 
 #[cfg(not(target_arch = "wasm32"))]
-pub use self::check::{Check, check_protocol};
+pub use self::check::Check;
 pub use self::directed::Directed;
 pub use self::error::ChildError;
 pub use self::plan::{Faults, Plan};

@@ -105,21 +105,21 @@ impl Program {
             _folder,
         })
     }
-}
 
-/// A program whose Raft is judged as one that has reached only this stage.
-pub fn at_stage(program: Program, stage: u8) -> Program {
-    Program { stage: Some(stage), ..program }
-}
+    /// A program whose Raft is judged as one that has reached only this stage.
+    pub fn at_stage(self, stage: u8) -> Program {
+        Program { stage: Some(stage), ..self }
+    }
 
-/// Runs the plan of a stored run with the program, as the version that stored it has done.
-///
-/// # Errors
-/// As for [`Run::new`].
-pub fn repeat_run(program: &Program, stored: &StoredRun) -> Result<Run, ChildError> {
-    let process = program.start(stored.plan.seed());
-    let child = &mut process.map_err(|error| ChildError::Start(error.to_string()))?;
-    Run::with(&mut Repeat { child, stored }, &stored.plan)
+    /// Runs the plan of a stored run with the program, as the version that stored it has done.
+    ///
+    /// # Errors
+    /// As for [`Run::new`].
+    pub fn repeat(&self, stored: &StoredRun) -> Result<Run, ChildError> {
+        let process = self.start(stored.plan.seed());
+        let child = &mut process.map_err(|error| ChildError::Start(error.to_string()))?;
+        Run::with(&mut Repeat { child, stored }, &stored.plan)
+    }
 }
 
 struct Repeat<'a> {
@@ -155,23 +155,23 @@ impl Run {
     /// The result never has more events than this run. Directed scenarios and slow defects stay as they are.
     pub fn shrink(self, program: &Program, tries: usize, progress: impl FnMut(usize)) -> Self {
         let keeps = self.same_defect();
-        shrink_keeping(self, program, tries, keeps, progress)
+        self.shrink_keeping(program, tries, keeps, progress)
     }
-}
 
-/// As [`Run::shrink`], but `keeps` decides whether a smaller run still shows the failure.
-pub fn shrink_keeping(
-    run: Run,
-    program: &Program,
-    tries: usize,
-    keeps: impl Fn(&Run) -> bool,
-    progress: impl FnMut(usize),
-) -> Run {
-    let run_again = |plan: &Plan| match program.is_interrupted() {
-        true => None,
-        false => Run::new(program, plan).ok(),
-    };
-    run.shrink_with(run_again, tries, keeps, progress)
+    /// As [`Run::shrink`], but `keeps` decides whether a smaller run still shows the failure.
+    pub fn shrink_keeping(
+        self,
+        program: &Program,
+        tries: usize,
+        keeps: impl Fn(&Run) -> bool,
+        progress: impl FnMut(usize),
+    ) -> Run {
+        let run_again = |plan: &Plan| match program.is_interrupted() {
+            true => None,
+            false => Run::new(program, plan).ok(),
+        };
+        self.shrink_with(run_again, tries, keeps, progress)
+    }
 }
 
 struct Watchdog {

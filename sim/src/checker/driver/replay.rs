@@ -55,38 +55,40 @@ impl Run {
     }
 }
 
-/// Replays a stored run. The inner result is the stored run, or the first difference from it.
-///
-/// # Errors
-/// The plan is not valid.
-pub fn verify_answers(stored: &StoredRun) -> Result<Result<Run, ReplayDifference>, ChildError> {
-    let mut replay = Replay::new(stored);
-    let result = Run::with(&mut replay, &stored.plan);
-    let Replay { answered, unexpected, .. } = replay;
-    let was = stored.exchanges.get(answered).map(|next| next.question.clone());
-    let number = answered + 1;
-    if unexpected.is_some() {
-        return Ok(Err(ReplayDifference::Question { number, was, is: unexpected }));
-    }
-    let run = result?;
-    if was.is_none() && run.stored.digest == stored.digest {
-        return Ok(Ok(run));
-    }
-    Ok(Err(match run.defect {
-        Some(Defect::Child(ChildError::Protocol { reason, answer, .. })) if was.is_some() => {
-            ReplayDifference::Answer { number: answered, was: answer, reason }
+impl StoredRun {
+    /// Replays a stored run. The inner result is the stored run, or the first difference from it.
+    ///
+    /// # Errors
+    /// The plan is not valid.
+    pub fn verify_answers(&self) -> Result<Result<Run, ReplayDifference>, ChildError> {
+        let mut replay = Replay::new(self);
+        let result = Run::with(&mut replay, &self.plan);
+        let Replay { answered, unexpected, .. } = replay;
+        let was = self.exchanges.get(answered).map(|next| next.question.clone());
+        let number = answered + 1;
+        if unexpected.is_some() {
+            return Ok(Err(ReplayDifference::Question { number, was, is: unexpected }));
         }
-        _ if was.is_some() => ReplayDifference::Question { number, was, is: None },
-        _ => {
-            let [was, is] = [stored.digest, run.stored.digest].map(|it| format!("{it:016x}"));
-            ReplayDifference::Digest { was, is }
+        let run = result?;
+        if was.is_none() && run.stored.digest == self.digest {
+            return Ok(Ok(run));
         }
-    }))
-}
+        Ok(Err(match run.defect {
+            Some(Defect::Child(ChildError::Protocol { reason, answer, .. })) if was.is_some() => {
+                ReplayDifference::Answer { number: answered, was: answer, reason }
+            }
+            _ if was.is_some() => ReplayDifference::Question { number, was, is: None },
+            _ => {
+                let [was, is] = [self.digest, run.stored.digest].map(|it| format!("{it:016x}"));
+                ReplayDifference::Digest { was, is }
+            }
+        }))
+    }
 
-/// The version of `raft-sim` that made a stored run. It comes from a file, so it can be any text.
-pub fn program_of(stored: &StoredRun) -> &str {
-    &stored.program
+    /// The version of `raft-sim` that made a stored run. It comes from a file, so it can be any text.
+    pub fn program(&self) -> &str {
+        &self.program
+    }
 }
 
 impl fmt::Display for ReplayDifference {

@@ -12,8 +12,6 @@ use super::protocol::{Child, Hello};
 use super::recovery::{expect_election_with_blocked, heal_and_expect};
 use super::stored::{PROGRAM, StoredRun};
 use crate::digest::fingerprint;
-use crate::recording::facts::{has_panic, stage_of};
-use crate::recording::harm::is_harmless;
 use crate::recording::{Action, Event, Finding, Header, Recording, Symptom};
 use crate::scenario::shrink::shrink;
 
@@ -83,9 +81,11 @@ pub struct Run {
     pub(crate) has_later_error: bool,
 }
 
-/// The optional parts of the protocol that the run's program has announced.
-pub fn features_of(run: &Run) -> &[Feature] {
-    &run.features
+impl Run {
+    /// The optional parts of the protocol that the run's program has announced.
+    pub fn features(&self) -> &[Feature] {
+        &self.features
+    }
 }
 
 /// Returns true if a Raft that is written in stages has avoided the situation of a directed scenario,
@@ -94,7 +94,7 @@ pub(crate) fn is_ruled_out(run: &Run) -> bool {
     !run.is_complete
         && run.awaited.is_none()
         && run.defect.is_none()
-        && stage_of(&run.recording).is_some()
+        && run.recording.stage().is_some()
 }
 
 impl Run {
@@ -102,7 +102,7 @@ impl Run {
         let release = child.release();
         let ends_run: EndsRun = match release {
             Some("0.2.0" | "0.3.0") => |_, _| true,
-            _ => |recording, finding| !is_harmless(recording, finding),
+            _ => |recording, finding| !recording.is_harmless(finding),
         };
         let mut cluster = Cluster::new(child, &plan.scenario()?);
         let mut result = plan.begin(&mut cluster).and_then(|()| plan.execute(&mut cluster));
@@ -167,7 +167,7 @@ impl Run {
         // The digests in stored `.answers` files cover only the events up to the first defect.
         let mut run = Self::finish(history, plan, defect, is_complete);
         run.stored.runs_as = release.map(String::from);
-        let failures = |it: &Recording| it.findings().len() + usize::from(has_panic(it));
+        let failures = |it: &Recording| it.findings().len() + usize::from(it.has_panic());
         let shows_more = |it: &Recording| failures(it) > failures(&run.recording);
         let recording = longer.filter(shows_more).unwrap_or(run.recording);
         let symptoms = found.symptoms;

@@ -5,13 +5,9 @@ use std::fmt::Debug;
 use crate::checker::driver::{ChildError, Defect, Run};
 use crate::go_test;
 use crate::invariants::Invariant;
-use crate::recording::cleared_vote::cleared_vote;
-use crate::recording::facts::{
-    Panic, nearest_callers, panic_in, places_of_panic, service_fault_behind, stall_in,
-};
-use crate::recording::harm::is_harmless;
-use crate::recording::raftstore::{RaftstoreFinding, RaftstoreRule, raftstore_findings};
-use crate::recording::source::{Quote, quotes_of};
+use crate::recording::facts::{Panic, nearest_callers, places_of_panic, service_fault_behind};
+use crate::recording::raftstore::{RaftstoreFinding, RaftstoreRule};
+use crate::recording::source::Quote;
 use crate::recording::stall::Diagnosis;
 use crate::recording::wrong_message::{MessageRule, WrongMessage};
 use crate::recording::{Action, Finding, Recording, Symptom};
@@ -42,7 +38,7 @@ impl Harm {
     fn of(recording: &Recording, finding: &Finding) -> Self {
         use Invariant::*;
         match (finding.symptom.as_violation(), finding.violation.invariant) {
-            _ if is_harmless(recording, finding) => Self::Minor,
+            _ if recording.is_harmless(finding) => Self::Minor,
             (_, invariant) if invariant.is_liveness() => Self::NoProgress,
             (_, StateMachineSafety | SnapshotFidelity | Truncation | LeaderCompleteness)
             | (_, ExactlyOnce | ReadFreshness | AcknowledgedWrites | Linearizability)
@@ -106,7 +102,7 @@ impl Cause {
     pub fn all_in_run(run: &Run) -> Vec<Self> {
         let mut causes = Self::all_in(&run.recording);
         if let Some(Defect::Child(error)) = &run.defect
-            && !(matches!(error, ChildError::Panic { .. }) && panic_in(&run.recording).is_some())
+            && !(matches!(error, ChildError::Panic { .. }) && run.recording.panic().is_some())
         {
             let has_campaigned = || {
                 run.recording.events().iter().any(|it| matches!(it.action, Action::Timeout { .. }))
@@ -129,7 +125,7 @@ impl Cause {
         let findings = recording.findings().iter().enumerate();
         let mut causes: Vec<_> =
             findings.map(|(position, it)| Self::of_finding(recording, position, it)).collect();
-        for (earlier, finding) in raftstore_findings(recording).iter().enumerate() {
+        for (earlier, finding) in recording.raftstore_findings().iter().enumerate() {
             let onset = finding.onset(recording);
             let of_raft = recording.findings().iter().filter(|it| it.moment() < onset);
             causes.insert(earlier + of_raft.count(), Self::of_raftstore(finding));
@@ -200,9 +196,9 @@ impl Cause {
     }
 
     fn of_finding(recording: &Recording, position: usize, finding: &Finding) -> Self {
-        let [earlier, later] = quotes_of(recording, finding);
+        let [earlier, later] = recording.quotes_of(finding);
         let function = later.as_ref().and_then(|quote| quote.functions.first().cloned());
-        let cleared = cleared_vote(recording, finding).and_then(|it| it.quote);
+        let cleared = recording.cleared_vote(finding).and_then(|it| it.quote);
         let (headline, quote) = (recording.headline(finding, STYLE), cleared.or(later).or(earlier));
         Self {
             signature: match service_fault_behind(recording, finding) {
@@ -226,7 +222,7 @@ impl Cause {
     }
 
     fn of_stall(recording: &Recording) -> Option<Self> {
-        let stall = stall_in(recording)?;
+        let stall = recording.stall()?;
         let row = &stall.rows[stall.chosen];
         let diagnosis = match &row.diagnosis {
             Diagnosis::Refused { why, .. } => format!("refused-{}", word_of(why)),
@@ -243,7 +239,7 @@ impl Cause {
     }
 
     fn of_panic(recording: &Recording) -> Option<Self> {
-        let Panic { error, quote, .. } = panic_in(recording)?;
+        let Panic { error, quote, .. } = recording.panic()?;
         let Some(quote) = quote else { return Some(Self::of_stack(error)) };
         // A lab's child ends its message with the places that the quote has, too.
         let message = first_line(error).split(" (at ").next().unwrap_or_default();

@@ -15,7 +15,7 @@ use super::stored_keys::is_key_of_elections;
 use crate::checker::driver::{Faults, Run};
 use crate::invariants::Invariant;
 use crate::recording::contents::applies_to_elections;
-use crate::recording::coverage::{Coverage, coverage_of};
+use crate::recording::coverage::Coverage;
 use crate::recording::{Content, Symptom};
 
 /// The highest accepted probability that the runs have missed a cause which is as frequent as before.
@@ -97,7 +97,7 @@ impl Observation {
 
     /// A run of the driver.
     pub fn of_run(run: &Run, causes: Vec<Cause>) -> Self {
-        let mut new = Self::new(causes, run.is_complete, Some(coverage_of(&run.recording)));
+        let mut new = Self::new(causes, run.is_complete, Some(run.recording.coverage()));
         new.violated.extend(run.symptoms.iter().copied().map(invariant_of_symptom));
         let is_directed = matches!(run.stored.plan.faults, Faults::Directed { .. });
         new.early_symptoms = run.early_symptoms.iter().map(|it| it.as_violation()).collect();

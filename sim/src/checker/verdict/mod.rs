@@ -29,9 +29,7 @@ pub(crate) mod test_run;
 
 use self::gap::Gap;
 use crate::recording::Recording;
-use crate::recording::coverage::{Coverage, coverage_of};
-use crate::recording::facts::{has_panic, stall_in};
-use crate::recording::raftstore::raftstore_findings;
+use crate::recording::coverage::Coverage;
 
 /// What is said first about one run or many.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,17 +85,17 @@ impl Failure {
         let violations = recording.violations();
         let has_failed = || recording.test_result().is_some_and(|(passed, _)| !passed);
         if violations.iter().any(|violation| !violation.invariant.is_liveness())
-            || !raftstore_findings(recording).is_empty()
+            || !recording.raftstore_findings().is_empty()
         {
             Some(Self::Violation)
         } else if recording.header.set_aside.is_some() {
             None
-        } else if stall_in(recording).is_some() {
+        } else if recording.stall().is_some() {
             Some(Self::Stall)
         } else if !violations.is_empty() {
             Some(Self::Violation)
         } else {
-            (has_panic(recording) || has_failed()).then_some(Self::Other)
+            (recording.has_panic() || has_failed()).then_some(Self::Other)
         }
     }
 }
@@ -106,7 +104,7 @@ impl Verdict {
     /// The verdict on one recording.
     pub fn of(recording: &Recording) -> Self {
         let set_aside = recording.header.set_aside.clone().map(Gap::Other);
-        Self::of_runs(Failure::of(recording), coverage_of(recording), Vec::from_iter(set_aside))
+        Self::of_runs(Failure::of(recording), recording.coverage(), Vec::from_iter(set_aside))
     }
 
     /// The verdict on recorded runs. `not_done` is what was asked for and has not run.

@@ -2,7 +2,6 @@
 
 use super::cause::Cause;
 use crate::recording::Recording;
-use crate::recording::raftstore::raftstore_findings;
 
 /// The position of the region in which the test has failed, unless only another one shows a cause.
 /// Among equals, the earliest violation wins.
@@ -14,7 +13,7 @@ pub fn region_to_show(regions: &[Recording]) -> usize {
             && region.test_result().is_some_and(|(passed, _)| !passed);
         let of_raft = region.findings().iter().map(|it| it.moment().at_us);
         let first_us =
-            of_raft.chain(raftstore_findings(region).iter().map(|it| it.moment.at_us)).min();
+            of_raft.chain(region.raftstore_findings().iter().map(|it| it.moment.at_us)).min();
         let is_explained_failure = is_explained && has_failed;
         (!is_explained_failure, !is_explained, !has_failed, first_us.unwrap_or(u64::MAX))
     };

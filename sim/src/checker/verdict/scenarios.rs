@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::gap::Gap;
-use crate::checker::driver::directed::{Feature, needs_of};
-use crate::checker::driver::run::{features_of, is_ruled_out};
+use crate::checker::driver::directed::Feature;
+use crate::checker::driver::run::is_ruled_out;
 use crate::checker::driver::{Directed, Faults, Run};
 use crate::recording::coverage::Met;
 
@@ -44,7 +44,7 @@ impl Searched {
     /// Adds a finished run.
     pub fn add(&mut self, run: &Run) {
         if run.has_begun {
-            self.features = features_of(run).into();
+            self.features = run.features().into();
         }
         // Without the features that it needs, a scenario only lets a healthy cluster run.
         if let Faults::Directed { name, .. } = &run.stored.plan.faults
@@ -68,7 +68,7 @@ impl Searched {
 
     /// Returns true if the program has what the scenario needs, as far as the runs have shown.
     fn can_run(&self, directed: &Directed) -> bool {
-        needs_of(directed).iter().all(|feature| self.features.contains(feature))
+        directed.needs().iter().all(|feature| self.features.contains(feature))
     }
 
     /// What was asked for and not done. `met` is what has happened in the runs.

@@ -6,7 +6,6 @@
 use super::cause::{Cause, Harm, Signature};
 use crate::go_test;
 use crate::recording::Recording;
-use crate::recording::assertion::failed_assertion;
 
 /// What is known of a test's run beside its recording.
 #[derive(Clone, Copy, Debug)]
@@ -82,7 +81,10 @@ impl TestFacts<'_> {
 
     fn cause_of(self, output: &str, recording: Option<&Recording>) -> Cause {
         // The lines of `t.Log` look like those of a failure, and may come before it.
-        let message = recording.and_then(failed_assertion).map(|it| it.message).unwrap_or_default();
+        let message = recording
+            .and_then(Recording::failed_assertion)
+            .map(|it| it.message)
+            .unwrap_or_default();
         let found = message.lines().next().and_then(|first| output.find(first.trim()));
         let start = output[..found.unwrap_or(0)].rfind('\n').map_or(0, |at| at + 1);
         let cause = Cause::of_test(&output[start..]);

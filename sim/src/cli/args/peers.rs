@@ -9,7 +9,7 @@ use clap::ArgGroup;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use raft_labs::FieldName;
 use raft_sim::checker::driver::Directed;
-use raft_sim::internal::{all_scenarios, is_only_for_tasks};
+use raft_sim::internal::all_scenarios;
 
 use super::{duration, seeds, threads};
 
@@ -108,6 +108,6 @@ impl PeersArgs {
 
 fn scenarios() -> PossibleValuesParser {
     let value =
-        |it: &Directed| PossibleValue::new(it.name).help(it.about).hide(is_only_for_tasks(it));
+        |it: &Directed| PossibleValue::new(it.name).help(it.about).hide(it.is_only_for_tasks());
     all_scenarios().map(value).into()
 }

@@ -11,11 +11,9 @@ use std::sync::Arc;
 
 use raft_labs::ChildProgram;
 use raft_sim::PROGRAM_VERSION;
-use raft_sim::checker::driver::{Check, Directed, Program, Run, StoredRun, check_protocol};
+use raft_sim::checker::driver::{Check, Directed, Program, Run, StoredRun};
+use raft_sim::internal::ReplayDifference;
 use raft_sim::internal::verdict::{Gap, Verdict};
-use raft_sim::internal::{
-    ReplayDifference, is_only_for_tasks, program_of, repeat_run, scenarios_for, verify_answers,
-};
 use serde_json::{Value, json};
 
 use self::report::{Report, printable_lines, say_lines};
@@ -55,7 +53,7 @@ pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, Stop> {
         return Err(Stop::Error(reason.into()));
     }
     let scenario = args.scenario.as_deref().and_then(|name| Directed::named(name).ok());
-    if let Some(Directed { name, .. }) = scenario.filter(is_only_for_tasks)
+    if let Some(Directed { name, .. }) = scenario.filter(Directed::is_only_for_tasks)
         && args.lab_folder().is_some()
     {
         return Err(Stop::Error(format!(
@@ -109,7 +107,7 @@ impl Scenarios {
     }
 
     pub(crate) fn names(&self) -> Vec<String> {
-        scenarios_for(&self.0.program).iter().map(|it| it.name.into()).collect()
+        self.0.program.scenarios().iter().map(|it| it.name.into()).collect()
     }
 
     /// Adds the search to `summary`, and returns its own figures as JSON.
@@ -191,7 +189,7 @@ impl Subject {
 }
 
 fn check(program: &Program, out: &Output) -> Result<u8, String> {
-    let checks = check_protocol(program).map_err(|error| error.to_string())?;
+    let checks = program.check_protocol().map_err(|error| error.to_string())?;
     for Check { name, problem } in &checks {
         match problem {
             None => out.say(&format!("ok     {name}")),
@@ -204,11 +202,12 @@ fn check(program: &Program, out: &Output) -> Result<u8, String> {
 
 fn repeat(subject: &Subject, path: &Path, stored: &StoredRun, out: &Output) -> Result<u8, String> {
     let Subject { program, source, args } = subject;
-    let mut run = repeat_run(program, stored).map_err(|error| error.to_string())?;
+    let mut run = program.repeat(stored).map_err(|error| error.to_string())?;
     subject.annotate(&mut run);
     let is_same = stored.first_difference(&run.stored).is_none();
     // If the stored answers lead to other questions, the user's Raft is not the reason.
-    let difference = if is_same { None } else { verify_answers(stored).ok().and_then(Result::err) };
+    let difference =
+        if is_same { None } else { stored.verify_answers().ok().and_then(Result::err) };
     match &difference {
         Some(difference @ ReplayDifference::Question { .. }) => {
             say_lines(out, Colour::Yellow, &explain(path, stored, difference));
@@ -236,7 +235,7 @@ fn repeat(subject: &Subject, path: &Path, stored: &StoredRun, out: &Output) -> R
 fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
     let stored = read(path)?;
     let invalid = |error| printable_lines(&format!("{}: {error}", path.display()));
-    match verify_answers(&stored).map_err(invalid)? {
+    match stored.verify_answers().map_err(invalid)? {
         Ok(run) => {
             out.say("the stored replies reproduce the run, and the digest matches");
             let mut json =
@@ -246,7 +245,7 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
             out.tell(&json);
             Ok(code(&run))
         }
-        Err(difference) if program_of(&stored) == PROGRAM_VERSION => {
+        Err(difference) if stored.program() == PROGRAM_VERSION => {
             Err(printable_lines(&explain(path, &stored, &difference)))
         }
         Err(difference) => {
@@ -256,7 +255,7 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
                  your Raft",
                 path.with_extension("jsonl").display()
             ));
-            let program = program_of(&stored);
+            let program = stored.program();
             out.tell(&json!({ "same": false, "program": program, "difference": difference }));
             Ok(Verdict::Inconclusive(vec![Gap::NoRuleJudged]).exit_code())
         }
@@ -265,7 +264,7 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
 
 /// Says why the stored answers do not give their run again, and where it begins to differ.
 fn explain(path: &Path, stored: &StoredRun, difference: &ReplayDifference) -> String {
-    let why = match program_of(stored) {
+    let why = match stored.program() {
         PROGRAM_VERSION => {
             format!("the file was modified, or written by a different build of {PROGRAM_VERSION}")
         }

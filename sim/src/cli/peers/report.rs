@@ -6,7 +6,6 @@ use std::rc::Rc;
 use raft_sim::checker::driver::{ChildError, Defect, Directed, Faults, Program, Run};
 use raft_sim::internal::stages::Mistake;
 use raft_sim::internal::verdict::{Cause, Verdict};
-use raft_sim::internal::{panic_in, shrink_keeping, stage_of, stall_in};
 use serde_json::{Value, json};
 
 use super::{Source, Subject};
@@ -61,7 +60,7 @@ pub(super) fn follow_up(
     let is_random = matches!(found.stored.plan.faults, Faults::Timed(_));
     let copy = (is_random && !is_slow(found)).then(|| Run::replay(&found.stored).ok()).flatten();
     let mut smaller = copy.map(|copy| match cause {
-        Some(_) => shrink_keeping(copy, program, tries, |run| same_cause(run).is_some(), step),
+        Some(_) => copy.shrink_keeping(program, tries, |run| same_cause(run).is_some(), step),
         None => copy.shrink(program, tries, step),
     });
     progress.clear();
@@ -152,11 +151,11 @@ impl<'a> Report<'a> {
     fn say_failure(&self, out: &Output) {
         let (Run { recording, defect, .. }, cause) = (self.run, self.cause);
         let error = match defect {
-            Some(Defect::Child(ChildError::Panic { .. })) if panic_in(recording).is_some() => None,
+            Some(Defect::Child(ChildError::Panic { .. })) if recording.panic().is_some() => None,
             Some(Defect::Child(error)) => Some(error.to_string()),
             _ => None,
         };
-        match (&self.mistake, stall_in(recording)) {
+        match (&self.mistake, recording.stall()) {
             (Some((text, _)), _) => say_lines(out, Colour::Yellow, text),
             // A flood or a hang is only the effect of its stall.
             (_, Some(_)) => {
@@ -215,7 +214,7 @@ pub(super) fn say_slips(run: &Run, source: &Source, out: &Output) {
 
 fn repeat_line(run: &Run, answers: &Path, args: &PeersArgs) -> String {
     let path = |path: &Path| quoted(&path.to_string_lossy());
-    let stage = stage_of(&run.recording).filter(|_| args.stage.is_some());
+    let stage = run.recording.stage().filter(|_| args.stage.is_some());
     let stage = stage.map(|stage| format!(" --stage {stage}")).unwrap_or_default();
     let options = match (args.lab_folder(), &args.exec, args.script()) {
         (Some(folder), ..) => {

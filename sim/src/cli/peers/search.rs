@@ -8,9 +8,8 @@ use std::rc::Rc;
 use std::time::Instant;
 
 use raft_sim::checker::driver::{ChildError, Defect, Directed, Faults, Plan, Run};
-use raft_sim::internal::stages::with_sources;
+use raft_sim::internal::Feature;
 use raft_sim::internal::verdict::{Asked, Cause, FailedRun, Failure, Observation, Searched};
-use raft_sim::internal::{Feature, coverage_of, needs_of, scenarios_for};
 use raft_sim::recording::Action;
 use serde_json::{Value, json};
 
@@ -109,13 +108,13 @@ pub(super) fn search(
 /// The directed scenarios and the seeds that the options select.
 fn selection(Subject { program, args, .. }: &Subject) -> (Asked, Range<u64>) {
     let is_wanted =
-        |it: &Directed| !(args.no_snapshots && needs_of(it).contains(&Feature::Snapshots));
+        |it: &Directed| !(args.no_snapshots && it.needs().contains(&Feature::Snapshots));
     let matches = |it: &Directed| args.only.as_ref().is_none_or(|only| only.is_match(it.name));
     let (scenarios, seeds) = match (&args.seeds, &args.scenario) {
         (Some(seeds), _) => (Vec::new(), seeds.clone()),
         (None, Some(name)) => (Vec::from_iter(Directed::named(name)), 0..0),
         (None, None) => (
-            scenarios_for(program).into_iter().filter(is_wanted).filter(matches).collect(),
+            program.scenarios().into_iter().filter(is_wanted).filter(matches).collect(),
             match (&args.only, args.count, args.time) {
                 (Some(_), ..) => 0..0,
                 (_, Some(count), _) => 0..count.get() as u64,
@@ -188,7 +187,7 @@ impl Search<'_> {
         let run = |plan| {
             let run = Run::new(without_sources.as_ref().unwrap_or(program), &plan)?;
             match without_sources.is_some() && Failure::of(&run.recording).is_some() {
-                true => with_sources(run, |plan| Run::new(program, plan)),
+                true => run.with_sources(|plan| Run::new(program, plan)),
                 false => Ok(run),
             }
         };
@@ -278,7 +277,7 @@ fn name_of(plan: &Plan) -> &str {
 }
 
 fn add_to_summary(run: Run, subject: &Rc<Subject>, summary: &mut Summary) {
-    let (plan, coverage) = (&run.stored.plan, coverage_of(&run.recording));
+    let (plan, coverage) = (&run.stored.plan, run.recording.coverage());
     let (seed, failure) = (plan.seed(), Failure::of(&run.recording));
     let causes = failure.map(|_| Cause::all_in_run(&run)).unwrap_or_default();
     let outcome =

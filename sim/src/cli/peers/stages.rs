@@ -3,9 +3,9 @@
 use std::ops::ControlFlow;
 
 use raft_sim::checker::driver::{ChildError, Directed, Program, Run};
-use raft_sim::internal::stages::{Outcome, StageCheck, Tally, with_sources};
+use raft_sim::internal::stages::{Outcome, StageCheck, Tally};
 use raft_sim::internal::verdict::{Failure, Gap, Verdict};
-use raft_sim::internal::{Coverage, Feature, announced_stage, at_stage, coverage_of, needs_of};
+use raft_sim::internal::{Coverage, Feature};
 use serde_json::json;
 
 use super::report::{Report, follow_up, printable_lines, say_slips};
@@ -27,19 +27,19 @@ pub(super) fn are_wanted(args: &PeersArgs) -> bool {
 /// The last stage that a script has the classes for. A scenario without clients runs no store.
 pub(super) fn last_of(script: &ScriptFile, args: &PeersArgs) -> u8 {
     let scenario = args.scenario.as_deref().and_then(|name| Directed::named(name).ok());
-    if scenario.is_some_and(|it| !needs_of(&it).contains(&Feature::Store)) {
+    if scenario.is_some_and(|it| !it.needs().contains(&Feature::Store)) {
         return LAST_OF_RAFT;
     }
     let mut program = script.program(None, false);
     program.timeout = args.timeout;
     // If the script cannot even say hello, its first run shows why.
-    announced_stage(&program).and_then(|stage| stage.try_into().ok()).unwrap_or(LAST_OF_RAFT)
+    program.announced_stage().and_then(|stage| stage.try_into().ok()).unwrap_or(LAST_OF_RAFT)
 }
 
 /// The program of `--exec`.
 pub(super) fn executed(args: &PeersArgs, stage: Option<u8>) -> Program {
     let program = Program::shell(args.exec.as_deref().unwrap_or_default());
-    stage.into_iter().fold(program, at_stage)
+    stage.into_iter().fold(program, Program::at_stage)
 }
 
 fn program_for(subject: &Subject, check: StageCheck, sources: bool) -> Program {
@@ -60,7 +60,7 @@ pub(super) fn check(subject: &Subject, out: &Output) -> Result<u8, String> {
             decided => decided.map_err(|error| printable_lines(&error.to_string()))?,
         };
         subject.annotate(&mut run);
-        coverage.add(coverage_of(&run.recording));
+        coverage.add(run.recording.coverage());
         last_stage = check.stage;
         let outcome = Outcome::of(&run);
         let (colour, word) = match outcome {
@@ -136,5 +136,5 @@ fn decide(check: StageCheck, subject: &Subject, out: &Output) -> Result<(Run, u6
         return Ok((run, runs));
     }
     let program = program_for(subject, check, true);
-    Ok((with_sources(run, |plan| Run::new(&program, plan))?, runs))
+    Ok((run.with_sources(|plan| Run::new(&program, plan))?, runs))
 }

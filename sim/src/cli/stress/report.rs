@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use raft_labs::record::Clock;
 use raft_sim::internal::go_test::first_own_line;
-use raft_sim::internal::region_of;
 use raft_sim::internal::verdict::{Cause, Signature, TestResult};
 use serde_json::{Value, json};
 
@@ -148,7 +147,7 @@ impl Run {
         if let (Signature::Message(_), Some(recording)) = (&cause.signature, &self.test.recording) {
             out.say("No recorded violation or stall explains this message.");
             // A raftstore has one goroutine for all its peers, and hardly any lock.
-            if runs.iter().all(|it| it.has_pauses) && region_of(recording).is_none() {
+            if runs.iter().all(|it| it.has_pauses) && recording.region().is_none() {
                 out.say(AFTER_PAUSES);
             }
         }

@@ -25,7 +25,7 @@ use super::exported::as_lines;
 use super::pattern::{LogEvent, quoted};
 use super::runs::{self, Extent, Run};
 use crate::input::colour::without_colours;
-use crate::recording::source::{QUOTED_CHARS_MAX, add_quotes};
+use crate::recording::source::QUOTED_CHARS_MAX;
 use crate::recording::{Header, Recording};
 
 /// A recording quotes all matched lines if there are at most this many. Otherwise it quotes those
@@ -84,23 +84,23 @@ impl Patterns {
     /// The text of a recording with the events of a log. A line with an invalid value becomes a
     /// note, and a line without a pattern is left out.
     pub fn translate(&self, log: &str) -> String {
-        translate(self, &[("log", log)]).pop().map(|run| run.text).unwrap_or_default()
+        self.translate_logs(&[("log", log)]).pop().map(|run| run.text).unwrap_or_default()
     }
-}
 
-/// Makes one recording of each run in these logs, which are given by name and text. Logs of
-/// different peers are parts of one run.
-pub fn translate(patterns: &Patterns, logs: &[(&str, &str)]) -> Vec<Run> {
-    let texts: Vec<_> = logs.iter().map(|(name, log)| (*name, as_lines(log))).collect();
-    let logs: Vec<_> = texts.iter().map(|(name, text)| (*name, &**text)).collect();
-    let files = logs.iter().map(|(name, log)| LogFile::read(patterns, name, log));
-    let mut runs = runs::group(files.map(|file| (extent(&file, patterns), file)).collect());
-    let others: Vec<_> = (0..runs.len()).map(|at| runs::perhaps_the_same(&runs, at)).collect();
-    for (at, other) in others.into_iter().enumerate() {
-        let doubt = other.map(|other| (Doubt::MayBeOneRun, runs[other].1[0].name.to_owned()));
-        runs[at].1[0].doubts.extend(doubt);
+    /// Makes one recording of each run in these logs, which are given by name and text. Logs of
+    /// different peers are parts of one run.
+    pub fn translate_logs(&self, logs: &[(&str, &str)]) -> Vec<Run> {
+        let texts: Vec<_> = logs.iter().map(|(name, log)| (*name, as_lines(log))).collect();
+        let logs: Vec<_> = texts.iter().map(|(name, text)| (*name, &**text)).collect();
+        let files = logs.iter().map(|(name, log)| LogFile::read(self, name, log));
+        let mut runs = runs::group(files.map(|file| (extent(&file, self), file)).collect());
+        let others: Vec<_> = (0..runs.len()).map(|at| runs::perhaps_the_same(&runs, at)).collect();
+        for (at, other) in others.into_iter().enumerate() {
+            let doubt = other.map(|other| (Doubt::MayBeOneRun, runs[other].1[0].name.to_owned()));
+            runs[at].1[0].doubts.extend(doubt);
+        }
+        runs.into_iter().map(|(_, files)| recording(files, &logs, self)).collect()
     }
-    runs.into_iter().map(|(_, files)| recording(files, &logs, patterns)).collect()
 }
 
 fn extent(file: &LogFile<'_>, patterns: &Patterns) -> Extent {
@@ -157,7 +157,7 @@ fn recording(files: Vec<LogFile<'_>>, logs: &[(&str, &str)], patterns: &Patterns
     }
     if !quotes_all && let Ok(mut recording) = Recording::read(&format!("{header}\n{text}")) {
         let log = |file: &str| logs.iter().find(|(name, _)| *name == file).map(|(_, log)| *log);
-        add_quotes(&mut recording, "", &|file| Some(without_colours(log(file)?).into()));
+        recording.add_quotes("", &|file| Some(without_colours(log(file)?).into()));
         header.quotes = recording.header.quotes;
     }
     text.insert_str(0, &format!("{header}\n"));

@@ -23,10 +23,9 @@ use self::draft::Draft;
 use self::words::Vocabulary;
 use super::exported::as_lines;
 use super::patterns::{PROPOSED, marks_proposal};
-use super::{Patterns, etcd_sentences, plain_log};
+use super::{Patterns, etcd_sentences};
 use crate::go_test::output_of_event;
 use crate::input::colour::without_colours;
-use crate::recording::source::quotes_of;
 use crate::recording::{Recording, Symptom};
 use crate::sorting;
 
@@ -156,10 +155,10 @@ fn draft_for(patterns: &Patterns, line: &str) -> Option<usize> {
 /// Returns a draft that causes a finding by a doubtful guess, and the place of its line.
 fn misleading(drafts: &[Draft], logs: &[(&str, &str)]) -> Option<(usize, String)> {
     let patterns = Patterns::read(&file(drafts));
-    let runs = plain_log::translate(&patterns, logs);
+    let runs = patterns.translate_logs(logs);
     runs.iter().filter_map(|run| Recording::read(&run.text).ok()).find_map(|recording| {
         recording.findings().iter().find_map(|finding| {
-            let causes = quotes_of(&recording, finding).map(|quote| {
+            let causes = recording.quotes_of(finding).map(|quote| {
                 let quote = quote?;
                 let number = usize::try_from(quote.number).ok()?;
                 let (_, log) = logs.iter().find(|(name, _)| *name == quote.file)?;

@@ -12,19 +12,19 @@ use crate::scenario::moment::Moment;
 /// A Raft hides at most so many entries in a row from its service: one for each idle leader.
 const HIDDEN_IN_A_ROW_MAX: usize = 64;
 
-/// Each request with the moments of its beginning and of its answer, by position.
-pub fn requests_in(
-    recording: &Recording,
-) -> impl ExactSizeIterator<Item = (&Request, Moment, Option<Moment>)> {
-    recording.clients.requests.iter().map(|followed| {
-        let answered = followed.answer_line().map(|line| recording.moment_of(line));
-        (&followed.request, recording.moment_of(followed.line), answered)
-    })
-}
+impl Recording {
+    /// Each request with the moments of its beginning and of its answer, by position.
+    pub fn requests(&self) -> impl ExactSizeIterator<Item = (&Request, Moment, Option<Moment>)> {
+        self.clients.requests.iter().map(|followed| {
+            let answered = followed.answer_line().map(|line| self.moment_of(line));
+            (&followed.request, self.moment_of(followed.line), answered)
+        })
+    }
 
-/// The request at a position. It costs a few passes over the recording.
-pub fn tied_request(recording: &Recording, position: usize) -> Option<TiedRequest> {
-    (position < recording.clients.requests.len()).then(|| recording.tied(position))
+    /// The request at a position. It costs a few passes over the recording.
+    pub fn tied_request(&self, position: usize) -> Option<TiedRequest> {
+        (position < self.clients.requests.len()).then(|| self.tied(position))
+    }
 }
 
 /// One attempt of a clerk to get a request done.
@@ -49,38 +49,40 @@ pub enum CallEnd {
     Open,
 }
 
-/// The calls of the request that began at the moment `asked`.
-pub fn calls_of(recording: &Recording, asked: Moment) -> Vec<RequestCall> {
-    let line = recording.lines_of(asked.events).start;
-    let followed = recording.clients.requests.iter().find(|followed| followed.line == line);
-    let calls = followed.iter().flat_map(|followed| &followed.calls).map(|call| {
-        let end = match call.result_line {
-            _ if call.has_failed => CallEnd::Failed,
-            Some(_) => CallEnd::Result,
-            None => CallEnd::Open,
-        };
-        RequestCall { moment: recording.moment_of(call.line), peer: call.to, end }
-    });
-    calls.collect()
-}
+impl Recording {
+    /// The calls of the request that began at the moment `asked`.
+    pub fn calls_of(&self, asked: Moment) -> Vec<RequestCall> {
+        let line = self.lines_of(asked.events).start;
+        let followed = self.clients.requests.iter().find(|followed| followed.line == line);
+        let calls = followed.iter().flat_map(|followed| &followed.calls).map(|call| {
+            let end = match call.result_line {
+                _ if call.has_failed => CallEnd::Failed,
+                Some(_) => CallEnd::Result,
+                None => CallEnd::Open,
+            };
+            RequestCall { moment: self.moment_of(call.line), peer: call.to, end }
+        });
+        calls.collect()
+    }
 
-/// Returns true if a finding is about what clients were told, not about Raft.
-pub fn is_about_clients(recording: &Recording, finding: &Finding) -> bool {
-    recording.fault_behind(finding).is_some()
-}
+    /// Returns true if a finding is about what clients were told, not about Raft.
+    pub fn is_about_clients(&self, finding: &Finding) -> bool {
+        self.fault_behind(finding).is_some()
+    }
 
-/// The user's number of the peer at which a fault of the service shows: the one that its cause
-/// names, or else the one that gave the wrong answer.
-pub fn peer_behind(recording: &Recording, finding: &Finding) -> Option<u64> {
-    let fault = recording.fault_behind(finding)?;
-    match fault.cause {
-        Cause::RetryAppliedAfterSnapshot { peer, .. }
-        | Cause::OtherEntryAwaited { peer }
-        | Cause::ServiceWaits { peer }
-        | Cause::HandlerNeverReturns { peer }
-        | Cause::LeaderAskedInVain { leader: peer, .. } => Some(peer),
-        _ if fault.deadline.is_some() => None,
-        _ => Some(recording.clients.requests[*fault.requests.last()?].last_served()?.to),
+    /// The user's number of the peer at which a fault of the service shows: the one that its cause
+    /// names, or else the one that gave the wrong answer.
+    pub fn peer_behind(&self, finding: &Finding) -> Option<u64> {
+        let fault = self.fault_behind(finding)?;
+        match fault.cause {
+            Cause::RetryAppliedAfterSnapshot { peer, .. }
+            | Cause::OtherEntryAwaited { peer }
+            | Cause::ServiceWaits { peer }
+            | Cause::HandlerNeverReturns { peer }
+            | Cause::LeaderAskedInVain { leader: peer, .. } => Some(peer),
+            _ if fault.deadline.is_some() => None,
+            _ => Some(self.clients.requests[*fault.requests.last()?].last_served()?.to),
+        }
     }
 }
 

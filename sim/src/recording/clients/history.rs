@@ -17,9 +17,11 @@ use crate::recording::client_action::{AnswerOutcome, RequestOp};
 /// The value of each version that some client knows, by key and version.
 type Versions<'a> = BTreeMap<(String, u64), &'a str>;
 
-/// The requests of a recording as the checker gets them.
-pub fn history_of(recording: &Recording) -> History {
-    of(&recording.clients.requests)
+impl Recording {
+    /// The requests of a recording as the checker gets them.
+    pub fn history(&self) -> History {
+        of(&self.clients.requests)
+    }
 }
 
 pub(super) fn of(requests: &[Followed]) -> History {

@@ -313,19 +313,19 @@ impl Recording {
             is_context: false,
         }
     }
-}
 
-/// The requests behind a finding. None if the finding is about Raft.
-pub fn client_finding(recording: &Recording, finding: &Finding) -> Option<ClientFinding> {
-    let fault = recording.fault_behind(finding)?;
-    let mut places: Vec<usize> = fault.requests.iter().chain(&fault.context).copied().collect();
-    places.sort_unstable();
-    places.dedup();
-    let tie = |at: usize| {
-        let from_end = fault.requests.iter().rev().position(|it| *it == at);
-        let fact = from_end.and_then(|from_end| 1_usize.checked_sub(from_end));
-        TiedRequest { fact, is_context: from_end.is_none(), ..recording.tied(at) }
-    };
-    let (requests, all) = (places.into_iter().map(tie).collect(), recording.clients.requests.len());
-    Some(ClientFinding { cause: fault.cause, requests, all })
+    /// The requests behind a finding. None if the finding is about Raft.
+    pub fn client_finding(&self, finding: &Finding) -> Option<ClientFinding> {
+        let fault = self.fault_behind(finding)?;
+        let mut places: Vec<usize> = fault.requests.iter().chain(&fault.context).copied().collect();
+        places.sort_unstable();
+        places.dedup();
+        let tie = |at: usize| {
+            let from_end = fault.requests.iter().rev().position(|it| *it == at);
+            let fact = from_end.and_then(|from_end| 1_usize.checked_sub(from_end));
+            TiedRequest { fact, is_context: from_end.is_none(), ..self.tied(at) }
+        };
+        let (requests, all) = (places.into_iter().map(tie).collect(), self.clients.requests.len());
+        Some(ClientFinding { cause: fault.cause, requests, all })
+    }
 }

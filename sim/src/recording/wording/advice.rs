@@ -3,7 +3,6 @@
 
 use super::stages;
 use crate::invariants::Evidence;
-use crate::recording::cleared_vote::cleared_vote;
 use crate::recording::clients::Fault;
 use crate::recording::course::Course;
 use crate::recording::raftstore::RaftstoreRule;
@@ -32,34 +31,36 @@ pub(super) fn in_names_of(course: Course, text: &str) -> String {
     names.iter().fold(text.into(), |text, (paper, own)| text.replace(paper, own))
 }
 
-/// The places in the user's code that usually cause a finding.
-pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> String {
-    if let Some(message) = finding.own_message() {
-        return message.advice(recording, style);
+impl Recording {
+    /// The places in the user's code that usually cause a finding.
+    pub fn advice_on(&self, finding: &Finding, style: TextStyle) -> String {
+        if let Some(message) = finding.own_message() {
+            return message.advice(self, style);
+        }
+        let usual = usual_advice(self, finding, style);
+        let Some(message) = finding.wrong_message.as_ref() else { return usual };
+        // The advice on a stall has the hint already.
+        if self.stall.is_some() && !message.is_certain(self) {
+            return usual;
+        }
+        message.advice_on_effect(self, &usual, style)
     }
-    let usual = usual_advice(recording, finding, style);
-    let Some(message) = finding.wrong_message.as_ref() else { return usual };
-    // The advice on a stall has the hint already.
-    if recording.stall.is_some() && !message.is_certain(recording) {
-        return usual;
-    }
-    message.advice_on_effect(recording, &usual, style)
-}
 
-/// [`advice_on`] in English, for a report that lists the wrong message among its facts.
-pub fn advice_after_facts(recording: &Recording, finding: &Finding) -> String {
-    let style = TextStyle::English;
-    let Some(message) = finding.message_before() else {
-        return advice_on(recording, finding, style);
-    };
-    let time = recording.time(message.moment.at_us, style);
-    let advice = format!("the message at {time}. Check {}", message.advice(recording, style));
-    match message.is_certain(recording) {
-        true => advice,
-        false => format!(
-            "{advice} If that is by design, check {}",
-            usual_advice(recording, finding, style)
-        ),
+    /// [`advice_on`] in English, for a report that lists the wrong message among its facts.
+    pub fn advice_after_facts(&self, finding: &Finding) -> String {
+        let style = TextStyle::English;
+        let Some(message) = finding.message_before() else {
+            return self.advice_on(finding, style);
+        };
+        let time = self.time(message.moment.at_us, style);
+        let advice = format!("the message at {time}. Check {}", message.advice(self, style));
+        match message.is_certain(self) {
+            true => advice,
+            false => format!(
+                "{advice} If that is by design, check {}",
+                usual_advice(self, finding, style)
+            ),
+        }
     }
 }
 
@@ -74,7 +75,7 @@ fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> S
     }
     let course = recording.course();
     let symptom = match finding.symptom {
-        symptom if cleared_vote(recording, finding).is_some() => symptom,
+        symptom if recording.cleared_vote(finding).is_some() => symptom,
         TwoVotes | OwnVoteGivenAway if restarts_between(recording, finding) => VoteLost,
         symptom => symptom,
     };

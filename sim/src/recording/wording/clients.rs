@@ -4,7 +4,6 @@ use std::fmt;
 
 use crate::recording::client_action::{Answer, AnswerOutcome, ClientAction, Request, RequestOp};
 use crate::recording::clients::{Cause, TiedRequest};
-use crate::recording::harm::is_harmless;
 use crate::recording::{Finding, Recording, Symptom};
 use crate::scenario::wording::{TextStyle, say};
 
@@ -312,45 +311,43 @@ impl Cause {
     }
 }
 
-/// Says whether a finding is the fault of the Raft or of the service. None without clients.
-pub fn blame_for(
-    recording: &Recording,
-    finding: &Finding,
-    style: TextStyle,
-) -> Option<&'static str> {
-    let is_first = recording.first_harmful().is_some_and(|first| first.symptom == finding.symptom);
-    Some(match recording.fault_behind(finding) {
-        _ if recording.clients.is_empty() => return None,
-        None if is_harmless(recording, finding) => {
-            say!(style, &"The bug is in your Raft.", &"问题在 Raft。")
-        }
-        Some(_) if !recording.coverage.unread_state().is_empty() => say!(
-            style,
-            &"The bug may be in your service or in your Raft: many Raft invariants could not be checked.",
-            &"问题可能在服务，也可能在 Raft：Raft 的许多不变式无法检查。"
-        ),
-        Some(_) if is_first && recording.stall.is_none() && recording.findings[0] != *finding => {
-            say!(
+impl Recording {
+    /// Says whether a finding is the fault of the Raft or of the service. None without clients.
+    pub fn blame_for(&self, finding: &Finding, style: TextStyle) -> Option<&'static str> {
+        let is_first = self.first_harmful().is_some_and(|first| first.symptom == finding.symptom);
+        Some(match self.fault_behind(finding) {
+            _ if self.clients.is_empty() => return None,
+            None if self.is_harmless(finding) => {
+                say!(style, &"The bug is in your Raft.", &"问题在 Raft。")
+            }
+            Some(_) if !self.coverage.unread_state().is_empty() => say!(
                 style,
-                &"The bug is probably in your service or its clerk: the earlier Raft violation did not affect any applied entry.",
-                &"问题多半在服务或它的客户端：Raft 之前违反的不变式没有改变任何已应用的内容。"
-            )
-        }
-        Some(_) if is_first && recording.stall.is_none() && recording.header.tasks => say!(
-            style,
-            &"The bug is in your store or its read path: the Raft invariants hold up to this \
-              point.",
-            &"问题在存储或它的读取方式：到这里为止 Raft 的不变式都成立。"
-        ),
-        Some(_) if is_first && recording.stall.is_none() => say!(
-            style,
-            &"The bug is in your service or its clerk: the Raft invariants were checked in the same run and hold up to this point.",
-            &"问题在服务或它的客户端：同一次运行也检查了 Raft 的不变式，到此为止它们都成立。"
-        ),
-        _ => say!(
-            style,
-            &"The bug is in your Raft. Fix it first: the service depends on a correct Raft.",
-            &"问题在 Raft。请先修好它：否则上面的服务不可能正确。"
-        ),
-    })
+                &"The bug may be in your service or in your Raft: many Raft invariants could not be checked.",
+                &"问题可能在服务，也可能在 Raft：Raft 的许多不变式无法检查。"
+            ),
+            Some(_) if is_first && self.stall.is_none() && self.findings[0] != *finding => {
+                say!(
+                    style,
+                    &"The bug is probably in your service or its clerk: the earlier Raft violation did not affect any applied entry.",
+                    &"问题多半在服务或它的客户端：Raft 之前违反的不变式没有改变任何已应用的内容。"
+                )
+            }
+            Some(_) if is_first && self.stall.is_none() && self.header.tasks => say!(
+                style,
+                &"The bug is in your store or its read path: the Raft invariants hold up to this \
+                  point.",
+                &"问题在存储或它的读取方式：到这里为止 Raft 的不变式都成立。"
+            ),
+            Some(_) if is_first && self.stall.is_none() => say!(
+                style,
+                &"The bug is in your service or its clerk: the Raft invariants were checked in the same run and hold up to this point.",
+                &"问题在服务或它的客户端：同一次运行也检查了 Raft 的不变式，到此为止它们都成立。"
+            ),
+            _ => say!(
+                style,
+                &"The bug is in your Raft. Fix it first: the service depends on a correct Raft.",
+                &"问题在 Raft。请先修好它：否则上面的服务不可能正确。"
+            ),
+        })
+    }
 }

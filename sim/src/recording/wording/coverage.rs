@@ -96,12 +96,14 @@ impl Coverage {
     }
 }
 
-/// A warning for a recording that was made of a plain log, whose patterns may have missed lines.
-pub fn caution_on(recording: &Recording, style: TextStyle) -> Option<String> {
-    let [understood, all] = recording.header.understood?;
-    Some(say!(
-        style,
-        "This may be caused by the patterns, which match {understood} of {all} lines. If they miss or misread a line, such as a restart, a correct Raft can appear to violate an invariant.",
-        "这可能是模式造成的：它们读懂了 {all} 行中的 {understood} 行。如果漏掉或读错某一行（比如重启），正确的 Raft 也可能看起来违反了不变式。"
-    ))
+impl Recording {
+    /// A warning for a recording that was made of a plain log, whose patterns may have missed lines.
+    pub fn caution(&self, style: TextStyle) -> Option<String> {
+        let [understood, all] = self.header.understood?;
+        Some(say!(
+            style,
+            "This may be caused by the patterns, which match {understood} of {all} lines. If they miss or misread a line, such as a restart, a correct Raft can appear to violate an invariant.",
+            "这可能是模式造成的：它们读懂了 {all} 行中的 {understood} 行。如果漏掉或读错某一行（比如重启），正确的 Raft 也可能看起来违反了不变式。"
+        ))
+    }
 }

@@ -1,7 +1,6 @@
 //! The facts of a finding as the terminal lists them: in the order of time, each with its line.
 
-use crate::recording::cleared_vote::cleared_vote;
-use crate::recording::source::{Quote, quotes_of};
+use crate::recording::source::Quote;
 use crate::recording::{Finding, Recording};
 use crate::scenario::moment::Moment;
 use crate::scenario::wording::TextStyle;
@@ -24,27 +23,29 @@ impl QuotedFact {
     }
 }
 
-/// The two facts of a finding, with the wrong message and the cleared vote that came before it.
-pub fn quoted_facts(recording: &Recording, finding: &Finding) -> Vec<QuotedFact> {
-    let style = TextStyle::English;
-    let own = finding.sightings.iter().zip(finding.violation.evidence.iter());
-    let own = own.zip(quotes_of(recording, finding));
-    let mut facts = Vec::from_iter(
-        own.map(|((seen, fact), quote)| (seen.moment, fact.in_english(recording), quote)),
-    );
-    let message = finding
-        .message_before()
-        .map(|it| (it.moment, it.headline(recording, style), it.quote(recording)));
-    let cleared = cleared_vote(recording, finding)
-        .map(|it| (it.moment, it.headline(recording, style), it.quote));
-    for (moment, headline, quote) in message.into_iter().chain(cleared) {
-        let mut text = headline.trim_end_matches('.').to_owned();
-        text.get_mut(..1).into_iter().for_each(str::make_ascii_lowercase);
-        let earlier = facts.iter().filter(|(other, ..)| *other < moment).count();
-        facts.insert(earlier, (moment, text, quote));
+impl Recording {
+    /// The two facts of a finding, with the wrong message and the cleared vote that came before it.
+    pub fn quoted_facts(&self, finding: &Finding) -> Vec<QuotedFact> {
+        let style = TextStyle::English;
+        let own = finding.sightings.iter().zip(finding.violation.evidence.iter());
+        let own = own.zip(self.quotes_of(finding));
+        let mut facts = Vec::from_iter(
+            own.map(|((seen, fact), quote)| (seen.moment, fact.in_english(self), quote)),
+        );
+        let message = finding
+            .message_before()
+            .map(|it| (it.moment, it.headline(self, style), it.quote(self)));
+        let cleared =
+            self.cleared_vote(finding).map(|it| (it.moment, it.headline(self, style), it.quote));
+        for (moment, headline, quote) in message.into_iter().chain(cleared) {
+            let mut text = headline.trim_end_matches('.').to_owned();
+            text.get_mut(..1).into_iter().for_each(str::make_ascii_lowercase);
+            let earlier = facts.iter().filter(|(other, ..)| *other < moment).count();
+            facts.insert(earlier, (moment, text, quote));
+        }
+        let fact = |(Moment { at_us, .. }, text, quote)| QuotedFact { at_us, text, quote };
+        facts.into_iter().map(fact).collect()
     }
-    let fact = |(Moment { at_us, .. }, text, quote)| QuotedFact { at_us, text, quote };
-    facts.into_iter().map(fact).collect()
 }
 
 /// Adds a short place. It has one caller, because the line is often in a helper such as `send`.

@@ -11,7 +11,6 @@ use crate::scenario::moment::Moment;
 use crate::scenario::{ScenarioError, TimedCommand};
 use crate::timeline::{EventRow, FlightRow, Tape, Timeline};
 use crate::world::World;
-use crate::world::checks::answers::compare_answers_if_buggy;
 use crate::world::events::EventKind;
 
 /// Memory limit for the history of the second run, in bytes.
@@ -82,7 +81,7 @@ impl Comparison {
         world.observe_like(here.world());
         // A bug that both runs share may be the secret of a puzzle.
         if matches!(change, SettingChange::Bug(_)) {
-            compare_answers_if_buggy(&mut world);
+            world.compare_answers_if_buggy();
         }
         let other = Timeline::with_budget(world, BUDGET);
         let start = here.start();

@@ -48,15 +48,15 @@ impl AnswerCheck {
     }
 }
 
-/// Makes a world with an injected bug stop at a wrong reply, as the judge's world does. A correct
-/// cluster is spared the cost.
-pub fn compare_answers_if_buggy(world: &mut World) {
-    if world.scenario().bug.is_some() {
-        world.compare_answers();
-    }
-}
-
 impl World {
+    /// Makes a world with an injected bug stop at a wrong reply, as the judge's world does. A correct
+    /// cluster is spared the cost.
+    pub fn compare_answers_if_buggy(&mut self) {
+        if self.scenario().bug.is_some() {
+            self.compare_answers();
+        }
+    }
+
     /// From now on, compares every answer with the answer that a reference store computes from the
     /// log.
     pub(crate) fn compare_answers(&mut self) {

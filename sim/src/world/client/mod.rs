@@ -29,5 +29,5 @@ pub(crate) mod token;
 pub use self::attempts::{Attempts, PeerReply, Proposal, ReplyKind, ServedRead};
 pub(crate) use self::clients::{Clients, NextStep};
 pub(crate) use self::request::Trip;
-pub use self::request::{ClientMessage, Request, attempts_of};
+pub use self::request::{ClientMessage, Request};
 pub(crate) use self::response::{Next, read_reply, read_result};

@@ -100,12 +100,12 @@ pub struct Request {
     pub session: Option<(u64, u64)>,
 }
 
-/// What peers did with a request. A world records this while it listens.
-pub fn attempts_of(request: &Request) -> Option<&Attempts> {
-    request.record.as_deref()
-}
-
 impl Request {
+    /// What peers did with a request. A world records this while it listens.
+    pub fn recorded_attempts(&self) -> Option<&Attempts> {
+        self.record.as_deref()
+    }
+
     /// Creates a request. `target` is the last peer that the client asked.
     pub(super) fn new(
         id: u64,

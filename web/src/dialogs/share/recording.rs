@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use raft_sim::internal::first_line_opening_at;
 use raft_sim::recording::{Action, Event};
 use yew::prelude::*;
 
@@ -31,7 +30,7 @@ fn save(session: &Session) -> Option<()> {
     let name = session.shown_recording()?.name;
     let text = session.read(|now| {
         let recording = now.world().recording()?;
-        let header = first_line_opening_at(recording, now.timeline().moment());
+        let header = recording.first_line_opening_at(now.timeline().moment());
         let mut text = recording.to_string();
         // The saved file has only valid lines. Add each problem of the original file as a note, so
         // that the receiver still learns about it.

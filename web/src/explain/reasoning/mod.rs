@@ -13,7 +13,6 @@ mod replication;
 mod tests;
 
 use raft_core::Event;
-use raft_sim::internal::log_lines_of;
 use raft_sim::{Happening, HappeningKind, World};
 
 pub(crate) use self::fact::{Fact, LogEnd, Shown, Side};
@@ -87,7 +86,7 @@ impl Reasoning {
 
     pub(crate) fn of(happening: &Happening, world: &World, lang: Lang) -> Self {
         if let Some(recording) = world.recording() {
-            let mut lines = log_lines_of(recording, happening.event);
+            let mut lines = recording.log_lines_of(happening.event);
             if lines.is_empty() {
                 let events = recording.events_of(happening.event).iter().take(4);
                 lines = events.map(|line| shortened(&line.to_string(), 200)).collect();

@@ -4,7 +4,7 @@
 
 use raft_core::EntryId;
 use raft_sim::World;
-use raft_sim::internal::inside::{Marks, Phase, Reply, ready_loop};
+use raft_sim::internal::inside::{Marks, Phase, Reply};
 
 use crate::i18n::{Lang, capital, say};
 use crate::model::entry_text::request_label;
@@ -70,7 +70,7 @@ impl Lang {
             CrashedBeforeSaving(None) => say!(self, "Peer {peer} crashed before saving its new state.", "节点 {peer} 在保存新状态之前崩溃了。"),
             CrashedBeforeSaving(Some(index)) => {
                 // The entry is in no log of this peer. If its term was older, it stays without a label.
-                let term = ready_loop(world, peer).map(|it| it.last.after.decode().hard.term);
+                let term = world.ready_loop(peer).map(|it| it.last.after.decode().hard.term);
                 let entry = self.inside_entry(*index, term, world);
                 say!(self, "Peer {peer} crashed before saving {entry}.", "节点 {peer} 在保存{entry} 之前崩溃了。")
             }

@@ -1,7 +1,7 @@
 //! What each name inside a peer is for, and what last changed it.
 
 use raft_sim::World;
-use raft_sim::internal::inside::{Change, Effect, Field, Input, Phase, ready_loop};
+use raft_sim::internal::inside::{Change, Effect, Field, Input, Phase};
 
 use crate::i18n::{Lang, capital, say};
 use crate::model::entry_text::request_label;
@@ -80,7 +80,7 @@ impl Lang {
 
     /// None in a recording, which does not say what changed a field.
     pub(crate) fn last_change_of(self, name: Name, world: &World, peer: u64) -> Option<String> {
-        let ready = &ready_loop(world, peer)?.last;
+        let ready = &world.ready_loop(peer)?.last;
         Some(match (name, name.last_change(world, peer)) {
             (_, Some((field, change))) => self.field_change(field, change, world),
             (Name::Timer, _) => {

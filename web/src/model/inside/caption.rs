@@ -6,9 +6,7 @@ use std::ops::RangeInclusive;
 use raft_core::eraftpb::{Entry, MessageType};
 use raft_kv::{Engines, key_layout};
 use raft_sim::World;
-use raft_sim::internal::inside::{
-    Input, Marks, Phase, REGION, ReadySummary, Reply, disk_contents, ready_loop,
-};
+use raft_sim::internal::inside::{Input, Marks, Phase, REGION, ReadySummary, Reply};
 
 use super::disk::{deleted_entries, has_write_of};
 use super::{is_own, main_reply};
@@ -80,8 +78,8 @@ impl InsideClaim {
     /// `shown` may be from the middle of an event. `now` is the world of the timeline, which has
     /// the narration.
     pub(crate) fn of(shown: &World, now: &World, id: u64) -> Option<Self> {
-        let (node, ready) = (shown.node(id)?, &ready_loop(shown, id)?.last);
-        let (durable, _) = disk_contents(shown, id)?;
+        let (node, ready) = (shown.node(id)?, &shown.ready_loop(id)?.last);
+        let (durable, _) = shown.disk_contents(id)?;
         let is_saved = has_write_of(durable, ready);
         let has_replied = ready.has_work_in(Phase::Answer) && !ready.is_pending(Phase::Answer);
         let has_told = ready.sent > 0 || has_replied;

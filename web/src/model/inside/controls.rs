@@ -3,7 +3,7 @@
 //! In the present, only *Back* and *Undo* go back in time. Whatever the user does in the past leaves
 //! the saved run, so no other button may lead there.
 
-use raft_sim::internal::inside::{Phase, ready_loop};
+use raft_sim::internal::inside::Phase;
 
 use crate::model::simulation::Simulation;
 
@@ -26,7 +26,7 @@ impl Control {
     /// The buttons that the inside of `peer` has now, from left to right.
     pub(crate) fn offered(simulation: &Simulation, peer: u64) -> Vec<Self> {
         let shown = simulation.world_inside(peer);
-        let Some((node, ready_loop)) = shown.node(peer).zip(ready_loop(shown, peer)) else {
+        let Some((node, ready_loop)) = shown.node(peer).zip(shown.ready_loop(peer)) else {
             return Vec::new();
         };
         if !node.is_up() {

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use raft_core::eraftpb::Entry;
 use raft_kv::{Engines, key_layout};
 use raft_sim::World;
-use raft_sim::internal::inside::{REGION, ReadySummary, SavedState, StateRecords, disk_contents};
+use raft_sim::internal::inside::{REGION, ReadySummary, SavedState, StateRecords};
 
 use super::columns::{Cell, Columns, EntryState};
 use crate::model::fitted_text::{columns_of, fitted_pair};
@@ -39,7 +39,7 @@ pub(crate) struct StoredKey {
 
 impl Disk {
     pub(super) fn state(world: &World, id: u64) -> Option<SavedState> {
-        Some(StateRecords::of(disk_contents(world, id)?.0, REGION).decode())
+        Some(StateRecords::of(world.disk_contents(id)?.0, REGION).decode())
     }
 
     pub(super) fn of(
@@ -48,7 +48,7 @@ impl Disk {
         columns: &Columns,
         ready: &ReadySummary,
     ) -> Option<Self> {
-        let (durable, written) = disk_contents(world, id)?;
+        let (durable, written) = world.disk_contents(id)?;
         let named = |records: &StateRecords| {
             let mut state = records.decode();
             state.hard.vote = store_of(world, state.hard.vote);

@@ -1,7 +1,7 @@
 //! The names inside a peer that "Why?" explains, and what last changed each of them.
 
 use raft_sim::World;
-use raft_sim::internal::inside::{Change, Field, ready_loop};
+use raft_sim::internal::inside::{Change, Field};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Name {
@@ -78,7 +78,7 @@ impl Name {
 
     /// The latest change of one of its fields since the peer has started.
     pub(crate) fn last_change(self, world: &World, peer: u64) -> Option<(Field, Change)> {
-        let ready_loop = ready_loop(world, peer)?;
+        let ready_loop = world.ready_loop(peer)?;
         let changes =
             self.fields().iter().filter_map(|it| Some((*it, ready_loop.last_change(*it)?)));
         changes.max_by_key(|(_, change)| change.moment)

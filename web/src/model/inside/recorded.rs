@@ -4,8 +4,7 @@ use std::ops::RangeInclusive;
 
 use raft_sim::World;
 use raft_sim::internal::{
-    FailedAssertion, Notation, RaftstoreFinding, Reaction, RecordedInput, RecordedReady, inputs_of,
-    reaction_of,
+    FailedAssertion, Notation, RaftstoreFinding, Reaction, RecordedInput, RecordedReady,
 };
 use raft_sim::recording::{Action, MessageType, RecordedPeer};
 
@@ -57,10 +56,10 @@ impl<'a> RecordedInside<'a> {
             (world.recording()?, world.recorded_peer(id)?, world.peer_number(id));
         let finding = raftstore_finding_here(world).filter(|it| it.peer == Some(number));
         let (blamed, wrong) = finding.as_ref().and_then(|it| it.phase).unzip();
-        let latest = || reaction_of(recording, number, world.events_handled());
+        let latest = || recording.reaction_of(number, world.events_handled());
         let (inputs, work, disk) = match blamed.map_or_else(latest, Reaction::Ready) {
             Reaction::Ready(ready) => {
-                (inputs_of(recording, ready), Work::Ready { ready, wrong }, ready.disk)
+                (recording.inputs_of(ready), Work::Ready { ready, wrong }, ready.disk)
             }
             Reaction::Lines { input, outputs } => {
                 (Vec::from_iter(input), Work::Outputs(Outputs::of(&outputs)), None)

@@ -42,7 +42,7 @@ use crate::model::peer_label::notation_of;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use raft_sim::internal::{Observer, observer_of, set_observer};
+use raft_sim::internal::Observer;
 use raft_sim::{EventKind, Happening, HappeningKind, NextEvent, Op, Request, World};
 
 pub use self::caption::{Caption, Claim};
@@ -173,13 +173,13 @@ impl Narration {
     /// Narrates the run of `world` from now on.
     pub fn start(world: &mut World) {
         world.listen();
-        set_observer(world, Box::new(Self::new(world, false)));
+        world.set_observer(Box::new(Self::new(world, false)));
     }
 
     /// As [`start`](Self::start), for a world whose disks the page has just read from IndexedDB.
     pub fn start_after_reload(world: &mut World) {
         world.listen();
-        set_observer(world, Box::new(Self::new(world, true)));
+        world.set_observer(Box::new(Self::new(world, true)));
     }
 
     fn new(world: &World, is_reload: bool) -> Self {
@@ -201,7 +201,7 @@ impl Narration {
 
     /// The lines up to the moment of `world`, the newest first.
     pub fn lines(world: &World) -> impl Iterator<Item = &NarrationLine> {
-        observer_of::<Self>(world).into_iter().flat_map(|it| &it.lines).map(|line| &**line)
+        world.observer::<Self>().into_iter().flat_map(|it| &it.lines).map(|line| &**line)
     }
 
     /// The lines that are not routine, the newest first.
@@ -217,44 +217,44 @@ impl Narration {
 
     /// The last step: a gesture, a delivery, a timeout, a commit, or a peer that sends messages.
     pub fn step(world: &World) -> Option<&NarrationLine> {
-        observer_of::<Self>(world)?.step.as_deref()
+        world.observer::<Self>()?.step.as_deref()
     }
 
     /// Why a committed entry may still get lost in this run, if it may.
     pub fn doubt(world: &World) -> Option<Log> {
-        observer_of::<Self>(world)?.entries.doubt(world)
+        world.observer::<Self>()?.entries.doubt(world)
     }
 
     /// What the user's last gesture has led to, up to the moment of `world`.
     pub fn outcomes(world: &World) -> OutcomeList {
-        observer_of::<Self>(world).map(|it| it.outcomes.list()).unwrap_or_default()
+        world.observer::<Self>().map(|it| it.outcomes.list()).unwrap_or_default()
     }
 
     /// The user's last request, while the world remembers it.
     pub fn own_request(world: &World) -> Option<&Request> {
-        world.request(observer_of::<Self>(world)?.own_request?)
+        world.request(world.observer::<Self>()?.own_request?)
     }
 
     /// Returns true if the last thing that the user has done is a request, and they wait for it.
     pub fn awaits_reply(world: &World) -> bool {
-        observer_of::<Self>(world).is_some_and(|it| it.outcomes.gesture() == Gesture::Request)
+        world.observer::<Self>().is_some_and(|it| it.outcomes.gesture() == Gesture::Request)
             && Self::own_request(world).is_some_and(|request| request.outcome.is_none())
     }
 
     /// What a crash means for the user's last write, if that is still a question.
     pub fn fate_of_write(world: &World) -> Option<Outlook> {
-        let narration = observer_of::<Self>(world)?;
+        let narration = world.observer::<Self>()?;
         narration.outcomes.last_write()?.outlook(world, narration.entries.doubt(world).is_none())
     }
 
     /// Entries up to this term were on the disks when the run began.
     pub fn inherited_term(world: &World) -> u64 {
-        observer_of::<Self>(world).map_or(0, |it| it.entries.first_term)
+        world.observer::<Self>().map_or(0, |it| it.entries.first_term)
     }
 
     /// The latest commits and confirmations of reads, the newest first.
     pub fn quorums(world: &World) -> impl Iterator<Item = &Quorum> {
-        observer_of::<Self>(world).into_iter().flat_map(|it| &it.quorums.decided).map(|it| &**it)
+        world.observer::<Self>().into_iter().flat_map(|it| &it.quorums.decided).map(|it| &**it)
     }
 
     fn add(&mut self, mut line: NarrationLine) -> Arc<NarrationLine> {

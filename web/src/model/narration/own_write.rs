@@ -2,7 +2,7 @@
 //! be committed, or lost for good, although no reply has said so.
 
 use raft_core::EntryId;
-use raft_sim::internal::{PeerReply, ReplyKind, attempts_of, rules_out};
+use raft_sim::internal::{PeerReply, ReplyKind};
 use raft_sim::{HappeningKind, Moment, Node, Outcome, Reply, Request, World};
 
 use super::entries::is_in_stored_log;
@@ -91,7 +91,7 @@ impl FollowedWrite {
                 replies().find(|it| it.kind == ReplyKind::Result)
             }
             Fate::Lost | Fate::Deleted => replies().next_back(),
-            Fate::Refused => attempts_of(request).and_then(|attempts| attempts.last_reply),
+            Fate::Refused => request.recorded_attempts().and_then(|attempts| attempts.last_reply),
             Fate::Sent | Fate::Waits | Fate::Unknown => None,
         };
         if (fate, reply) != (self.claim.fate, self.claim.reply) {
@@ -117,7 +117,7 @@ impl FollowedWrite {
             for (peer, node) in world.nodes() {
                 if holds(node, id) {
                     holders.push(peer);
-                } else if rules_out(node, id) && !self.ruled_out.contains(&id) {
+                } else if node.rules_out(id) && !self.ruled_out.contains(&id) {
                     self.ruled_out.push(id);
                 }
             }
@@ -132,7 +132,7 @@ impl FollowedWrite {
         let proposals = proposals_of(request);
         let is_lost = !is_in_a_log
             && proposals.iter().all(|it| self.ruled_out.contains(&it.id))
-            && attempts_of(request).is_some_and(|it| !it.may_arrive_late);
+            && request.recorded_attempts().is_some_and(|it| !it.may_arrive_late);
         let answered =
             proposals.iter().find(|it| it.reply.is_some_and(|it| it.kind == ReplyKind::Result));
         match (&request.outcome, self.committed.or(answered.map(|it| it.id))) {

@@ -219,7 +219,7 @@ mod tests {
         let digest = simulation.world().digest();
         let removed = simulation.remove_branch(2).unwrap();
         simulation.timeline.fork().unwrap();
-        raft_sim::internal::restore_branches(&mut simulation.timeline, removed);
+        simulation.timeline.restore_branches(removed);
         assert_eq!(simulation.timeline.branch().id(), 3);
         simulation.timeline.switch(2).unwrap();
         assert_eq!(simulation.world().digest(), digest);

@@ -4,9 +4,7 @@
 //! before that event, and the page draws a copy from its middle. From there an ordinary command can
 //! still crash the peer at the shown place, so links and replays need nothing new.
 
-use raft_sim::internal::inside::{
-    AtPosition, Phase, Position, crash_at_position, ready_loop, world_at_position,
-};
+use raft_sim::internal::inside::{AtPosition, Phase, Position, crash_at_position};
 use raft_sim::timeline::TimelineError;
 use raft_sim::{Command, Moment, World};
 
@@ -58,14 +56,14 @@ impl Simulation {
     }
 
     pub(crate) fn position_of(&self, peer: u64) -> Option<Position> {
-        Some(ready_loop(self.world_inside(peer), peer)?.last.position())
+        Some(self.world_inside(peer).ready_loop(peer)?.last.position())
     }
 
     /// The world at a phase of the latest `Ready` of `peer`. The timeline does not move.
     pub(crate) fn world_at_phase(&self, peer: u64, phase: Phase) -> Option<World> {
-        let position = Position { phase, ..ready_loop(self.world(), peer)?.last.position() };
+        let position = Position { phase, ..self.world().ready_loop(peer)?.last.position() };
         let until_us = self.world().now_us() + SEARCH_US;
-        Some(world_at_position(&self.timeline, peer, position, until_us)?.world)
+        Some(self.timeline.world_at_position(peer, position, until_us)?.world)
     }
 
     /// If the peer has no such phase, this takes an ordinary step instead.
@@ -96,7 +94,7 @@ impl Simulation {
     }
 
     fn target_of(&self, peer: u64, how: PhaseMove) -> Option<Position> {
-        let ready = &ready_loop(self.world_inside(peer), peer)?.last;
+        let ready = &self.world_inside(peer).ready_loop(peer)?.last;
         let here = ready.position();
         Some(match how {
             PhaseMove::Forward => here.next(),
@@ -106,7 +104,7 @@ impl Simulation {
             PhaseMove::ToNextSave => Position { phase: Phase::Done, ..here }.next(),
             PhaseMove::ToReply => {
                 // The peer may have taken its next `Ready` in the same event.
-                let before = ready_loop(&self.timeline.previous_world()?, peer)?.last.clone();
+                let before = self.timeline.previous_world()?.ready_loop(peer)?.last.clone();
                 let has_replied = before.is_pending(Phase::Answer) && before.serial < here.serial;
                 has_replied.then_some(Position { serial: before.serial, phase: Phase::Done })?
             }
@@ -114,9 +112,9 @@ impl Simulation {
                 // A peer that crashed, or that sends first, has not stopped at each phase with work.
                 let was_there = |position: &Position| {
                     let until_us = self.world_inside(peer).now_us();
-                    let found = world_at_position(&self.timeline, peer, *position, until_us);
+                    let found = self.timeline.world_at_position(peer, *position, until_us);
                     found.is_some_and(|it| {
-                        ready_loop(&it.world, peer).is_some_and(|it| it.last.position() < here)
+                        it.world.ready_loop(peer).is_some_and(|it| it.last.position() < here)
                     })
                 };
                 let earlier =
@@ -132,7 +130,7 @@ impl Simulation {
     fn find_save(&mut self, peer: u64, mut position: Position) -> Option<AtPosition> {
         for _ in 0..READYS_MAX {
             let found = self.find(peer, position)?;
-            let there = ready_loop(&found.world, peer)?.last.position();
+            let there = found.world.ready_loop(peer)?.last.position();
             if there.phase == Phase::Persist {
                 return Some(found);
             }
@@ -148,7 +146,7 @@ impl Simulation {
         for _ in 0..COMMANDS_MAX {
             let command_us = self.next_command_us().map(|us| us.max(self.timeline.head().at_us));
             let until_us = command_us.map_or(end_us, |us| us.min(end_us));
-            let found = world_at_position(&self.timeline, peer, position, until_us);
+            let found = self.timeline.world_at_position(peer, position, until_us);
             if found.is_some() || until_us == end_us {
                 return found;
             }
@@ -166,7 +164,7 @@ impl Simulation {
 
     /// Where the last command has crashed `peer` within a `Ready`, if it has.
     pub(crate) fn position_of_crash(&self, peer: u64) -> Option<Position> {
-        let ready = &ready_loop(self.world(), peer)?.last;
+        let ready = &self.world().ready_loop(peer)?.last;
         let events = self.world().events_handled();
         let (_, last) = self.timeline.branch().commands().rfind(|(event, _)| *event <= events)?;
         let is_crash = matches!(last.command, Command::Crash { peer: id } | Command::CrashAt { peer: id, .. } if id == peer);

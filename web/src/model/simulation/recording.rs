@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use raft_sim::internal::stages::LIVE_US_MAX;
 use raft_sim::internal::verdict::Verdict;
-use raft_sim::internal::{opening_moment, requests_in, stall_in};
 use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Moment, World};
 
@@ -34,12 +33,12 @@ impl Simulation {
 
     /// Returns true for a recording of a key-value service with its clients.
     pub fn has_recorded_requests(&self) -> bool {
-        self.world().recording().is_some_and(|recording| requests_in(recording).len() > 0)
+        self.world().recording().is_some_and(|recording| recording.requests().len() > 0)
     }
 
     /// Returns true for the recording of a run that failed for lack of progress.
     pub fn has_stalled(&self) -> bool {
-        self.world().recording().is_some_and(|recording| stall_in(recording).is_some())
+        self.world().recording().is_some_and(|recording| recording.stall().is_some())
     }
 
     /// The verdict on the whole recording. None for a simulated run.
@@ -72,7 +71,7 @@ impl Simulation {
     /// there is none of them, plays from the start. Call this after the simulation has reached the
     /// end of the recording.
     pub fn begin_recording_at(&mut self, moment: Option<Moment>) {
-        let moment = moment.or_else(|| opening_moment(self.world().recording()?));
+        let moment = moment.or_else(|| self.world().recording()?.opening_moment());
         self.playback.set_running(moment.is_none());
         self.timeline.go_to(moment.unwrap_or(self.timeline.start()));
     }

@@ -1,6 +1,6 @@
 //! Takes in the violations that the world does not find by itself: the judge's, and those of *Store*.
 
-use raft_sim::internal::{PlayedRun, ReportedViolation, report_violation, reported_violations};
+use raft_sim::internal::{PlayedRun, ReportedViolation};
 use raft_sim::judge::Contradiction;
 use raft_sim::search::with_final_heal;
 use raft_sim::{Evidence, Invariant, Scenario, Violation, World};
@@ -26,16 +26,13 @@ impl Simulation {
         };
         *self = Self { playback: self.playback.clone(), ..Self::of(world, kind, false) };
         let (violation, moment) = (violation.clone(), played.moment);
-        report_violation(
-            &mut self.timeline,
-            ReportedViolation { violation, moment, ends_run: true },
-        );
+        self.timeline.report_violation(ReportedViolation { violation, moment, ends_run: true });
     }
 
     /// Returns true if the shown branch ends at a violation that only the judge finds.
     pub(crate) fn is_ended_by_judge(&self) -> bool {
         matches!(self.kind, RunKind::Judged { .. })
-            && reported_violations(&self.timeline).iter().any(|it| it.ends_run)
+            && self.timeline.reported_violations().iter().any(|it| it.ends_run)
     }
 
     /// The scenario of the shown branch, without what the judge has added to reach its violation.
@@ -55,16 +52,13 @@ impl Simulation {
     /// Remembers that the clients' history is not linearizable, unless that is known.
     pub(crate) fn report_contradiction(&mut self, why: &Contradiction) {
         let invariant = Invariant::Linearizability;
-        let mut known = reported_violations(&self.timeline).iter();
+        let mut known = self.timeline.reported_violations().iter();
         if known.any(|it| it.violation.invariant == invariant) {
             return;
         }
         let evidence = Box::new(why.reasons.clone().map(|reason| Evidence::NoOrder { reason }));
         let violation = Violation::new(invariant, why.to_us, 0, None, evidence);
         let moment = moment_at(&self.timeline, why.to_us);
-        report_violation(
-            &mut self.timeline,
-            ReportedViolation { violation, moment, ends_run: false },
-        );
+        self.timeline.report_violation(ReportedViolation { violation, moment, ends_run: false });
     }
 }

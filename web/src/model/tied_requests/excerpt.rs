@@ -3,9 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use raft_sim::internal::{
-    LogIndexes, RequestCall, TiedRequest, calls_of, client_finding, peer_behind, tied_request,
-};
+use raft_sim::internal::{LogIndexes, RequestCall, TiedRequest};
 use raft_sim::recording::{Finding, Recording, Symptom};
 
 use crate::model::request_lanes::Span;
@@ -106,12 +104,12 @@ impl Excerpt {
         range: Range<usize>,
         indexes: Arc<LogIndexes>,
     ) -> Self {
-        Self::of(range.map_while(|position| tied_request(recording, position)).collect(), indexes)
+        Self::of(range.map_while(|position| recording.tied_request(position)).collect(), indexes)
     }
 
     /// The fewest requests that show a finding. None if the finding is about Raft.
     pub(crate) fn of_finding(recording: &Recording, finding: &Finding) -> Option<Self> {
-        let mut requests = client_finding(recording, finding)?.requests;
+        let mut requests = recording.client_finding(finding)?.requests;
         let mut surplus = requests.len().saturating_sub(REQUESTS_MAX);
         requests.retain(|tied| {
             let stays = surplus == 0 || tied.fact.is_some();
@@ -131,7 +129,7 @@ impl Excerpt {
         let mut excerpt = Self::of(requests, Arc::new(LogIndexes::of(recording)));
         let facts = moments.iter().zip(places);
         excerpt.facts = facts.map(|(at, request)| Fact { event: at.events, request }).collect();
-        excerpt.marked_peer = peer_behind(recording, finding);
+        excerpt.marked_peer = recording.peer_behind(finding);
         let band = |kind, [from, to]: [raft_sim::Moment; 2]| {
             let length_us = to.at_us.saturating_sub(from.at_us);
             (from < to).then_some(Band { kind, events: [from.events, to.events], length_us })
@@ -146,7 +144,7 @@ impl Excerpt {
         if waits {
             excerpt.until = moments[1].events;
             excerpt.requests[last].target = excerpt.until;
-            excerpt.calls = calls_of(recording, asked);
+            excerpt.calls = recording.calls_of(asked);
             excerpt.calls.retain(|call| call.moment < moments[1]);
         }
         Some(excerpt)

@@ -9,7 +9,6 @@ mod moment;
 use std::rc::Rc;
 
 use js_sys::{Function, Object, Promise, Reflect};
-use raft_sim::internal::add_quotes;
 use raft_sim::internal::stages::STAGES;
 use raft_sim::recording::Recording;
 use wasm_bindgen::prelude::*;
@@ -126,7 +125,7 @@ fn show(session: &Session, text: &str, code: &str, how: &str) -> bool {
         }
         return false;
     };
-    add_quotes(&mut recording, "", &|_| Some(code.into()));
+    recording.add_quotes("", &|_| Some(code.into()));
     let how = match how {
         "new-live" => OwnRun::NewLive,
         "live" => OwnRun::Live,

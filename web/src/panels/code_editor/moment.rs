@@ -1,7 +1,7 @@
 //! What the code editor hears about the shown moment: the type `Moment` of `types.js`.
 
 use raft_sim::World;
-use raft_sim::internal::{Step, last_steps, main_finding, stall_in, step_of_fact};
+use raft_sim::internal::Step;
 use raft_sim::recording::Recording;
 
 use crate::i18n::Lang;
@@ -20,7 +20,7 @@ pub(super) fn as_json(panel: &PanelProps) -> String {
         // facts are the marks that matter.
         let has_steps = peer.is_some() || !now.is_running() && finding_here(world).is_none();
         let recording = world.recording().filter(|_| has_steps);
-        let steps = recording.map(|it| last_steps(it, world.events_handled(), peer));
+        let steps = recording.map(|it| it.last_steps(world.events_handled(), peer));
         let steps = steps.unwrap_or_default();
         let actor = steps.iter().find_map(|step| step.event.action.peer()).or(peer).unwrap_or(0);
         let hue = term_class(world.term(actor).unwrap_or(0));
@@ -34,7 +34,7 @@ pub(super) fn as_json(panel: &PanelProps) -> String {
 }
 
 fn headline(recording: &Recording, lang: Lang) -> String {
-    match (stall_in(recording), main_finding(recording)) {
+    match (recording.stall(), recording.main_finding()) {
         (Some(stall), _) => stall.title(&stall.rows[stall.chosen], lang.into()),
         (_, Some(finding)) => recording.headline(finding, lang.into()),
         _ => String::new(),
@@ -45,7 +45,7 @@ fn facts(world: &World, is_live: bool) -> String {
     let Some((recording, finding)) = world.recording().zip(shown_finding(world, is_live)) else {
         return String::new();
     };
-    let fact = |which| step_of_fact(recording, finding, which).as_ref().map_or("null".into(), step);
+    let fact = |which| recording.step_of_fact(finding, which).as_ref().map_or("null".into(), step);
     [0, 1].map(fact).join(",")
 }
 

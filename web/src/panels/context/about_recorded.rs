@@ -2,7 +2,7 @@
 
 use raft_core::StateRole;
 use raft_sim::World;
-use raft_sim::internal::{Notation, PeerName, is_arrival_assumed, stage_of};
+use raft_sim::internal::{Notation, PeerName};
 use raft_sim::recording::{RecordedPeer, Recording, Vote};
 use raft_sim::timeline::Timeline;
 
@@ -24,7 +24,7 @@ pub(super) fn about(
     match *selected {
         Selection::Peer(id) => {
             // A learner's Raft reports each apply, so without one it has applied nothing.
-            let applied = stage_of(recording).map(|_| 0);
+            let applied = recording.stage().map(|_| 0);
             Some(peer(world.recorded_peer(id)?, PeerName::of(recording, id), applied, lang))
         }
         Selection::Flight(id) => message(timeline, recording, id, lang),
@@ -83,7 +83,7 @@ fn message(timeline: &Timeline, recording: &Recording, id: u64, lang: Lang) -> O
             if line.is_empty() { request } else { format!("{} {request}", lang.with_stop(&line)) };
     }
     let arrival = match arrives {
-        _ if is_arrival_assumed(recording, id) => lang.not_recorded().into(),
+        _ if recording.is_arrival_assumed(id) => lang.not_recorded().into(),
         Some(at_us) => time(at_us),
         None => lang.never_received().into(),
     };

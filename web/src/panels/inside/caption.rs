@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use raft_sim::bugs::MinimalScenario;
-use raft_sim::internal::inside::ready_loop;
 use yew::prelude::*;
 
 use crate::explain::InsideQuestion;
@@ -29,7 +28,7 @@ pub(super) fn caption(panel: &PanelProps) -> Html {
             scope @ Scope::State { .. } => cluster_words(shown, scope, lang),
             _ => inside_words(shown, now.world(), peer, lang),
         };
-        let is_crash = ready_loop(shown, peer).is_some_and(|it| it.last.is_interrupted);
+        let is_crash = shown.ready_loop(peer).is_some_and(|it| it.last.is_interrupted);
         (words, is_crash, now.is_running())
     });
     let why = Dialog::WhyInside(InsideQuestion { peer, phase: None, name: None });

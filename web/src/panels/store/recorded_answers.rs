@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::{LogIndexes, TiedRequest, client_finding, is_about_clients, requests_in};
+use raft_sim::internal::{LogIndexes, TiedRequest};
 use raft_sim::recording::{Content, Recording};
 use yew::prelude::*;
 
@@ -35,12 +35,13 @@ struct AllRequests {
 
 impl AllRequests {
     fn of(recording: &Recording) -> Self {
-        let events = requests_in(recording)
+        let events = recording
+            .requests()
             .map(|(_, asked, answered)| (asked.events, answered.unwrap_or(asked).events));
         let indexes = Arc::new(LogIndexes::of(recording));
         let mut all = Self { events: events.collect(), blamed: Vec::new(), indexes };
         for finding in recording.findings() {
-            let requests = client_finding(recording, finding).map(|it| it.requests);
+            let requests = recording.client_finding(finding).map(|it| it.requests);
             for tied in requests.iter().flatten().filter(|tied| !tied.is_context) {
                 all.blamed.push(tied.request.id);
                 // So the finding's moment shows the request that still waits, however old it is.
@@ -142,7 +143,7 @@ fn request(tied: &TiedRequest, recording: &Recording, lang: Lang) -> Html {
 fn verdict(recording: &Recording, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let mut findings = recording.findings().iter();
-    let Some(finding) = findings.find(|it| is_about_clients(recording, it)) else {
+    let Some(finding) = findings.find(|it| recording.is_about_clients(it)) else {
         let (title, text) = match recording.has(Content::Clients) {
             true => (lang.one_order(), None),
             false => (lang.answers_not_judged(), Some(lang.answers_not_judged_hint())),

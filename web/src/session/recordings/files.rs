@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use raft_sim::internal::verdict::Failure;
-use raft_sim::internal::{Run, runs_in, translate_logs};
+use raft_sim::internal::{Run, runs_in};
 use raft_sim::log_import::{self, Patterns};
 use raft_sim::recording::Recording;
 use raft_sim::{Moment, SharedRun};
@@ -96,7 +96,7 @@ impl Session {
     pub(super) async fn open_log(self: &Rc<Self>) {
         let PlainLog { files, patterns, .. } = self.plain_log();
         let text = patterns.unwrap_or_default();
-        let runs = translate_logs(&Patterns::read(&text), &borrowed(&files));
+        let runs = Patterns::read(&text).translate_logs(&borrowed(&files));
         let ids = runs.iter().map(|run| StoredRecording::id_of(&run.text)).collect();
         self.recordings.log.borrow_mut().played = Some(Rc::new(PlayedLog { patterns: text, ids }));
         if !self.add_recordings(runs).await {

@@ -13,7 +13,6 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raft_sim::internal::doubts_about;
 use raft_sim::recording::Recording;
 use raft_sim::{Moment, TextStyle};
 use wasm_bindgen_futures::spawn_local;
@@ -198,8 +197,7 @@ impl Session {
     /// whole run.
     fn show_recording(&self, stored: StoredRecording, recording: Recording, at: Option<Moment>) {
         let problems = recording.problems().to_vec();
-        let doubts =
-            [TextStyle::English, TextStyle::Chinese].map(|style| doubts_about(&recording, style));
+        let doubts = [TextStyle::English, TextStyle::Chinese].map(|style| recording.doubts(style));
         let end = recording.end();
         self.recordings.open_at.set(at.or(recording.header().open_at));
         self.replace_in_memory(Simulation::playing(Arc::new(recording)));

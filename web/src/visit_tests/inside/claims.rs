@@ -112,7 +112,7 @@ pub(super) fn holds(claim: &InsideClaim, view: &InsideView, world: &World) -> bo
         == (after.hard, after.last, after.applied);
     let is_synced = node.disk_state().unsynced == 0;
     let waits = |request: u64| {
-        let clients = &raft_sim::internal::inside::ready_loop(world, view.peer).unwrap().waiting;
+        let clients = &world.ready_loop(view.peer).unwrap().waiting;
         clients.iter().any(|client| client.request == request)
     };
     match claim {

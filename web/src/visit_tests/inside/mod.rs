@@ -5,7 +5,7 @@ mod claims;
 
 use std::collections::BTreeSet;
 
-use raft_sim::internal::inside::{Phase, Position, disk_contents, ready_loop};
+use raft_sim::internal::inside::{Phase, Position};
 use raft_sim::{Scenario, World};
 
 use crate::i18n::Lang;
@@ -84,7 +84,7 @@ fn try_crash(simulation: &Simulation, view: &InsideView, met: &mut BTreeSet<Stri
     assert!(!left.is_up && left.ready.next_phase() == view.ready.next_phase(), "{place}");
     match view.disk.unsynced {
         None => {
-            assert_eq!(crashed.node(peer)?.disk(), disk_contents(shown, peer)?.0, "{place}");
+            assert_eq!(crashed.node(peer)?.disk(), shown.disk_contents(peer)?.0, "{place}");
             assert_eq!(
                 (left.disk.state, &left.disk.keys),
                 (view.disk.state, &view.disk.keys),
@@ -111,7 +111,7 @@ pub(super) fn look_inside(simulation: &mut Simulation) -> BTreeSet<String> {
     while simulation.world().events_handled() < end && simulation.timeline_mut().step() {
         let world = simulation.world();
         for (peer, seen) in (1..).zip(&mut seen) {
-            let position = ready_loop(world, peer).unwrap().last.position();
+            let position = world.ready_loop(peer).unwrap().last.position();
             if std::mem::replace(seen, position) == position {
                 continue;
             }
@@ -164,7 +164,7 @@ fn the_view_rests_on_a_ready_that_saves_while_a_leader_only_serves_writes() {
     let mut simulation = Simulation::new(&first_run(), false).unwrap();
     for until_us in (1_000_000..8_000_000).step_by(10_000) {
         simulation.timeline_mut().run_until(until_us, || true);
-        let ready = &ready_loop(simulation.world(), 3).unwrap().last;
+        let ready = &simulation.world().ready_loop(3).unwrap().last;
         let carries_entries = ready.messages.iter().any(|it| it.entries > 0);
         assert!(ready.has_work_in(Phase::Persist) || carries_entries, "{ready:?}");
     }
@@ -197,7 +197,7 @@ fn looking_inside_does_not_change_the_run() {
     let mut unwatched = World::new(&first_run()).unwrap();
     unwatched.run_until(simulation.world().now_us());
     assert_eq!(simulation.world().digest(), unwatched.digest());
-    assert!(ready_loop(&unwatched, 1).is_none());
+    assert!(unwatched.ready_loop(1).is_none());
 }
 
 #[test]

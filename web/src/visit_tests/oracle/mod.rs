@@ -18,7 +18,6 @@ use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::RaftLocalState;
 use raft_core::{Ballot, EntryId, Event, StateRole, Storage};
 use raft_kv::{PeerStorage, StoreRules, key_layout};
-use raft_sim::internal::compare_answers_if_buggy;
 use raft_sim::{EventKind, HappeningKind, MessageInFlight, Scenario, World};
 
 pub(super) use self::panels::Panels;
@@ -124,7 +123,7 @@ impl Oracle {
         panels: &[(u64, Panels)],
     ) -> Self {
         let mut world = World::new(scenario).unwrap();
-        compare_answers_if_buggy(&mut world);
+        world.compare_answers_if_buggy();
         Narration::start(&mut world);
         let mut oracle = Self::new(world);
         oracle.check_event();

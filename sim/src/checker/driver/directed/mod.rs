@@ -87,9 +87,11 @@ impl Feature {
     }
 }
 
-/// What a program must announce for a scenario to run.
-pub fn needs_of(directed: &Directed) -> &'static [Feature] {
-    directed.needs
+impl Directed {
+    /// What a program must announce for a scenario to run.
+    pub fn needs(&self) -> &'static [Feature] {
+        self.needs
+    }
 }
 
 /// The scenarios of the search, and then those of the stages.
@@ -97,9 +99,11 @@ pub fn all_scenarios() -> impl Iterator<Item = &'static Directed> {
     table::TABLE.iter().chain(&for_stages::FOR_STAGES).chain(&for_tasks::FOR_TASKS)
 }
 
-/// Returns true if only a Raft in stages gets this scenario. It may copy replies, which no lab can.
-pub fn is_only_for_tasks(directed: &Directed) -> bool {
-    for_tasks::FOR_TASKS.iter().any(|it| it.name == directed.name)
+impl Directed {
+    /// Returns true if only a Raft in stages gets this scenario. It may copy replies, which no lab can.
+    pub fn is_only_for_tasks(&self) -> bool {
+        for_tasks::FOR_TASKS.iter().any(|it| it.name == self.name)
+    }
 }
 
 /// A directed scenario.

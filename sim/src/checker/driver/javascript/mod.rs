@@ -32,7 +32,6 @@ use super::protocol::Child;
 use super::run::Run;
 use super::text::Text;
 use crate::recording::Recording;
-use crate::recording::source::add_quotes;
 
 /// The size of the largest script.
 pub const CODE_BYTES_MAX: usize = 200_000;
@@ -151,18 +150,20 @@ impl Script {
 
     /// Adds the lines that the verdict points to.
     pub fn quote_in(&self, recording: &mut Recording) {
-        add_quotes(recording, "", &|file| (file == FILE).then(|| self.0.clone()));
+        recording.add_quotes("", &|file| (file == FILE).then(|| self.0.clone()));
     }
 }
 
-/// Repeats a run with sources. They triple the time of a run, so only one that is shown gets them.
-///
-/// # Errors
-/// Those of `repeat`.
-pub fn with_sources<E>(run: Run, repeat: impl FnOnce(&Plan) -> Result<Run, E>) -> Result<Run, E> {
-    let again = repeat(&run.stored.plan)?;
-    // Sources use up fuel and memory, which must not change the result.
-    Ok(if again.stored.digest == run.stored.digest { again } else { run })
+impl Run {
+    /// Repeats a run with sources. They triple the time of a run, so only one that is shown gets them.
+    ///
+    /// # Errors
+    /// Those of `repeat`.
+    pub fn with_sources<E>(self, repeat: impl FnOnce(&Plan) -> Result<Run, E>) -> Result<Run, E> {
+        let again = repeat(&self.stored.plan)?;
+        // Sources use up fuel and memory, which must not change the result.
+        Ok(if again.stored.digest == self.stored.digest { again } else { self })
+    }
 }
 
 /// Starts an engine, and asks it the question that comes before `hello`.

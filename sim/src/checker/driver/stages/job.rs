@@ -6,7 +6,7 @@ use super::shown::Shown;
 use super::tally::{Outcome, Tally};
 use super::{STAGES, StageCheck, live};
 use crate::checker::driver::error::ChildError;
-use crate::checker::driver::javascript::{Script, StartEngine, with_sources};
+use crate::checker::driver::javascript::{Script, StartEngine};
 use crate::checker::driver::mistake::Mistake;
 use crate::checker::driver::plan::Plan;
 use crate::checker::driver::run::Run;
@@ -167,7 +167,7 @@ impl Worker<'_> {
             }
         };
         let outcome = Outcome::of(&run);
-        let shown = with_sources(run, |plan| self.run(check, plan, true))?;
+        let shown = run.with_sources(|plan| self.run(check, plan, true))?;
         let run = Some(Shown::new(shown, &self.script));
         (self.tell)(JobUpdate::Checked { check: check.name.into(), outcome, run });
         Ok(())

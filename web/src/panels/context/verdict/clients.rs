@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::{Quote, advice_on, blame_for, quotes_of, requests_in};
+use raft_sim::internal::Quote;
 use raft_sim::recording::{Finding, Recording};
 use yew::prelude::*;
 
@@ -49,7 +49,7 @@ pub(super) fn AboutClients(AboutClientsProps { panel, at }: &AboutClientsProps) 
         let go = move |at: usize| SessionAction::GoToEvent(excerpt.requests[at].target);
         panel.on.reform(move |at| UiAction::Act(go(at)))
     };
-    let facts = lang.facts_of(&recording, finding).into_iter().zip(quotes_of(&recording, finding));
+    let facts = lang.facts_of(&recording, finding).into_iter().zip(recording.quotes_of(finding));
     let facts = facts.enumerate().map(|it| fact(it, &recording, finding, &excerpt, panel));
     let key = shortened(excerpt.key().unwrap_or("…"), KEY_MAX);
     let shown = excerpt.requests.len();
@@ -58,7 +58,7 @@ pub(super) fn AboutClients(AboutClientsProps { panel, at }: &AboutClientsProps) 
             <header class="about-clients">
                 <h2>{ lang.clients_saw_of_key(&key) }</h2>
                 <p>
-                    { lang.some_of_requests(shown, requests_in(&recording).len()) }{ " · " }
+                    { lang.some_of_requests(shown, recording.requests().len()) }{ " · " }
                     <button class="link" onclick={panel.does::<MouseEvent>(UiAction::Show(Tool::Answers))}>
                         { lang.show_all_requests() }
                     </button>
@@ -70,7 +70,7 @@ pub(super) fn AboutClients(AboutClientsProps { panel, at }: &AboutClientsProps) 
                 chosen={excerpt.request_at(now)} {on_choose}
             />
             <div class="sightings numbered">{ for facts }</div>
-            <p class="advice"><b>{ lang.where_to_look() }</b>{ advice_on(&recording, finding, style) }</p>
+            <p class="advice"><b>{ lang.where_to_look() }</b>{ recording.advice_on(finding, style) }</p>
             { blame(&recording, finding, lang) }
         </>
     }
@@ -108,7 +108,7 @@ fn fact(
 /// Says whether the Raft or the service is at fault. Nothing for a recording without clients.
 pub(super) fn blame(recording: &Recording, finding: &Finding, lang: Lang) -> Html {
     html! {
-        if let Some(blame) = blame_for(recording, finding, lang.into()) {
+        if let Some(blame) = recording.blame_for(finding, lang.into()) {
             <p class="advice blame">{ blame }</p>
         }
     }
@@ -116,7 +116,7 @@ pub(super) fn blame(recording: &Recording, finding: &Finding, lang: Lang) -> Htm
 
 /// The way to all requests. Nothing for a recording without clients.
 pub(super) fn way_to_requests(recording: &Recording, panel: &PanelProps) -> Html {
-    let count = requests_in(recording).len();
+    let count = recording.requests().len();
     html! {
         if count > 0 {
             <p class="acts">

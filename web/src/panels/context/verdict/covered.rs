@@ -1,7 +1,6 @@
 //! What the verdict covers, and what it does not.
 
 use raft_sim::Invariant;
-use raft_sim::internal::{coverage_of, package_of, requests_in, stage_of};
 use raft_sim::recording::{Content, Recording};
 use yew::prelude::*;
 
@@ -19,8 +18,8 @@ pub(super) fn covered(recording: &Recording, is_of_check: bool, lang: Lang) -> H
 }
 
 pub(super) fn checked(recording: &Recording, lang: Lang) -> String {
-    let coverage = coverage_of(recording);
-    let package = match package_of(recording) {
+    let coverage = recording.coverage();
+    let package = match recording.package() {
         "" => String::new(),
         name => lang.of_package(name),
     };
@@ -32,7 +31,7 @@ pub(super) fn checked(recording: &Recording, lang: Lang) -> String {
 }
 
 pub(super) fn not_checked(recording: &Recording, lang: Lang) -> String {
-    let (coverage, style) = (coverage_of(recording), lang.into());
+    let (coverage, style) = (recording.coverage(), lang.into());
     let (mut text, mut never) = (String::new(), Vec::new());
     for (missing, invariants) in coverage.unjudged() {
         let ids = invariants.iter().map(|invariant| invariant.id().to_owned());
@@ -44,8 +43,8 @@ pub(super) fn not_checked(recording: &Recording, lang: Lang) -> String {
             None => never.extend(ids),
         }
     }
-    text += &match requests_in(recording).len() {
-        _ if stage_of(recording).is_some() => lang.rules_not_in_this_run(never.len()),
+    text += &match recording.requests().len() {
+        _ if recording.stage().is_some() => lang.rules_not_in_this_run(never.len()),
         0 => lang.rules_never_recorded(&lang.list(&never)),
         _ => lang.rules_without_internals(&lang.list(&never)),
     };

@@ -11,11 +11,7 @@ use std::sync::Arc;
 
 use raft_core::{EntryId, StateRole};
 use raft_sim::internal::verdict::Verdict::{Fail, Inconclusive, Pass};
-use raft_sim::internal::{
-    Panic, PeerName, advice_on, blame_for, caution_on, cleared_vote, failed_assertion,
-    is_about_clients, is_about_stall, is_saved_for_panic, main_finding, panic_in, quotes_of,
-    raftstore_findings, stage_of, stall_in, verdict,
-};
+use raft_sim::internal::{Panic, PeerName, verdict};
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
 
@@ -57,11 +53,11 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let at = here.unwrap_or(if of_run == run_id { last } else { 0 });
     *shown.borrow_mut() = (run_id, at);
     let (style, verdict) = (lang.into(), verdict::Verdict::of(&recording));
-    let (is_stalled, assertion) = (is_about_stall(&recording), failed_assertion(&recording));
-    let of_clients = findings.get(at).filter(|it| !is_stalled && is_about_clients(&recording, it));
+    let (is_stalled, assertion) = (recording.is_about_stall(), recording.failed_assertion());
+    let of_clients = findings.get(at).filter(|it| !is_stalled && recording.is_about_clients(it));
     let is_of_check = panel.session.shows_code_editor();
     let content = match (verdict, findings.get(at)) {
-        _ if is_saved_for_panic(&recording) && here.is_none() => stopped(&recording, lang),
+        _ if recording.is_saved_for_panic() && here.is_none() => stopped(&recording, lang),
         _ if of_clients.is_some() => {
             html! { <Deferred<AboutClients> panel={panel.clone()} {at} /> }
         }
@@ -71,8 +67,8 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
         (_, Some(finding)) => broken(&recording, finding, here.is_some(), &copied, panel),
         // The code editor gives its own verdict, which also knows a check that was not reached.
         _ if is_of_check => Html::default(),
-        _ if panic_in(&recording).is_some() => stopped(&recording, lang),
-        _ if assertion.is_some() || !raftstore_findings(&recording).is_empty() => Html::default(),
+        _ if recording.panic().is_some() => stopped(&recording, lang),
+        _ if assertion.is_some() || !recording.raftstore_findings().is_empty() => Html::default(),
         (Fail(_), _) => {
             let headline = finding_of_test(&recording).unwrap_or(lang.failed_without_rule());
             html! { <header><h2>{ shortened(headline, OUTPUT_MAX) }</h2></header> }
@@ -86,7 +82,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
         },
         (Pass(_), _) => html! { <header><h2>{ lang.no_judged_rule_broken() }</h2></header> },
     };
-    let caution = caution_on(&recording, style).filter(|_| !findings.is_empty());
+    let caution = recording.caution(style).filter(|_| !findings.is_empty());
     html! {
         <>
             if let Some(it) = &assertion {
@@ -117,7 +113,7 @@ fn finding_of_test(recording: &Recording) -> Option<&str> {
 
 /// Renders the peer that has stopped by itself.
 fn stopped(recording: &Recording, lang: Lang) -> Html {
-    let Some(Panic { peer, error, quote: line }) = panic_in(recording) else {
+    let Some(Panic { peer, error, quote: line }) = recording.panic() else {
         return Html::default();
     };
     html! {
@@ -150,19 +146,19 @@ fn broken(
         <>
             <header>
                 <h2>{ lang.facts_disagree() }</h2>
-                if stage_of(recording).is_none() {
+                if recording.stage().is_none() {
                     <p class="hint">{ lang.invariant(finding.violation.invariant).says }</p>
                 }
             </header>
-            <div class="sightings">{ for facts.zip(quotes_of(recording, finding)).map(fact) }</div>
-            if let Some(cleared) = cleared_vote(recording, finding) {
+            <div class="sightings">{ for facts.zip(recording.quotes_of(finding)).map(fact) }</div>
+            if let Some(cleared) = recording.cleared_vote(finding) {
                 <p class="advice">{ cleared.headline(recording, lang.into()) }</p>
                 { cleared.quote.map(|line| quote(&line, None, lang)) }
             }
             if let Some(note) = recording.note_before(finding.moment().events) {
                 <p class="advice"><b>{ lang.latest_note() }</b>{ shortened(note, OUTPUT_MAX) }</p>
             }
-            <p class="advice"><b>{ lang.where_to_look() }</b>{ advice_on(recording, finding, lang.into()) }</p>
+            <p class="advice"><b>{ lang.where_to_look() }</b>{ recording.advice_on(finding, lang.into()) }</p>
             { blame(recording, finding, lang) }
             { acts(recording, finding, is_here, copied, panel) }
         </>
@@ -293,7 +289,7 @@ fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
     let is_of_check = panel.session.shows_code_editor();
     let (lang, result) = (panel.lang, recording.test_result().filter(|_| !is_of_check));
     let output = result.map_or("", |(_, output)| output.trim());
-    let lessons = main_finding(recording).map(|first| lessons_for_symptom(first.symptom));
+    let lessons = recording.main_finding().map(|first| lessons_for_symptom(first.symptom));
     let lessons =
         lessons.filter(|some| !some.is_empty()).unwrap_or_else(|| lessons_for_output(output));
     html! {
@@ -317,7 +313,7 @@ fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
 fn report(recording: &Recording, lang: Lang) -> String {
     let (header, style) = (recording.header(), lang.into());
     let mut text = format!("{} {}\n", header.made_by, header.test);
-    if let Some(stall) = stall_in(recording) {
+    if let Some(stall) = recording.stall() {
         text += &format!("\n## {}\n\n{}\n\n", stall.headline(style), stall.window(style));
         stall.rows.iter().for_each(|row| text += &format!("- {}\n", stall.title(row, style)));
         let row = &stall.rows[stall.chosen];
@@ -333,20 +329,20 @@ fn report(recording: &Recording, lang: Lang) -> String {
         let invariant = lang.invariant(finding.violation.invariant);
         text += &format!("\n## {}\n\n", recording.headline(finding, style));
         // These sentences speak of things that no stage has, such as changes of members.
-        if stage_of(recording).is_none() {
+        if recording.stage().is_none() {
             text += &format!("{} {}\n\n", invariant.id, invariant.says);
         }
         let facts = finding.sightings.iter().zip(lang.facts_of(recording, finding));
-        for ((seen, fact), line) in facts.zip(quotes_of(recording, finding)) {
+        for ((seen, fact), line) in facts.zip(recording.quotes_of(finding)) {
             let line = line.map(|line| format!(" ({})", quote::as_text(&line))).unwrap_or_default();
             text += &format!("- {}: {fact}{line}\n", recording.time(seen.moment.at_us, style));
         }
-        if let Some(cleared) = cleared_vote(recording, finding) {
+        if let Some(cleared) = recording.cleared_vote(finding) {
             let line = cleared.quote.as_ref().map(quote::as_text).unwrap_or_default();
             text += &format!("\n{} {line}\n", cleared.headline(recording, style));
         }
-        text += &format!("\n{}{}\n", lang.where_to_look(), advice_on(recording, finding, style));
-        text.extend(blame_for(recording, finding, style).map(|blame| format!("\n{blame}\n")));
+        text += &format!("\n{}{}\n", lang.where_to_look(), recording.advice_on(finding, style));
+        text.extend(recording.blame_for(finding, style).map(|blame| format!("\n{blame}\n")));
     }
     text += &format!("\n{}: {}\n", lang.checked(), covered::checked(recording, lang));
     text.trim_start().into()

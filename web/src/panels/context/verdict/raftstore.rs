@@ -1,6 +1,6 @@
 //! What the recorder of TinyKV's raftstore has found.
 
-use raft_sim::internal::{RaftstoreFinding, last_timeout, raftstore_findings};
+use raft_sim::internal::RaftstoreFinding;
 use raft_sim::recording::Recording;
 use yew::prelude::*;
 
@@ -24,12 +24,12 @@ pub(super) fn violations(recording: &Recording, panel: &PanelProps) -> Html {
             </>
         }
     };
-    raftstore_findings(recording).iter().map(violation).collect()
+    recording.raftstore_findings().iter().map(violation).collect()
 }
 
 /// Renders what the test has waited for in vain, and the peers of the region at that time.
 pub(super) fn timeout(recording: &Recording) -> Html {
-    let lines = last_timeout(recording).unwrap_or_default().lines().take(TIMEOUT_LINES_MAX);
+    let lines = recording.last_timeout().unwrap_or_default().lines().take(TIMEOUT_LINES_MAX);
     lines
         .map(|line| html! { <p class="hint"><samp>{ shortened(line, LINE_MAX) }</samp></p> })
         .collect()

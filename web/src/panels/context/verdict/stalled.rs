@@ -2,9 +2,7 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::{
-    RowStatus, Stall, StallRow, is_about_clients, main_finding, quoted_action, stall_in,
-};
+use raft_sim::internal::{RowStatus, Stall, StallRow, quoted_action};
 use raft_sim::recording::Recording;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
@@ -31,7 +29,7 @@ pub(super) fn Stalled(StalledProps { panel }: &StalledProps) -> Html {
     let (lang, chosen, copied) = (panel.lang, use_state(|| None), use_state(Html::default));
     let recording = panel.session.read(|simulation| simulation.world().recording().cloned());
     let Some(recording) = recording else { return Html::default() };
-    let Some(stall) = stall_in(&recording) else { return Html::default() };
+    let Some(stall) = recording.stall() else { return Html::default() };
     let at = chosen.unwrap_or(stall.chosen);
     let row = |(number, row): (usize, &StallRow)| {
         let chosen = chosen.clone();
@@ -51,8 +49,8 @@ pub(super) fn Stalled(StalledProps { panel }: &StalledProps) -> Html {
             </header>
             <ol class="stall" onkeydown={|event| move_focus(&event)}>{ for stall.rows.iter().enumerate().map(row) }</ol>
             { lens(&recording, stall, &stall.rows[at], copy_button(&recording, &copied, lang), panel) }
-            if let Some(first) = main_finding(&recording) {
-                if is_about_clients(&recording, first) {
+            if let Some(first) = recording.main_finding() {
+                if recording.is_about_clients(first) {
                     <p class="advice">{ recording.headline(first, lang.into()) }</p>
                 }
                 { blame(&recording, first, lang) }
