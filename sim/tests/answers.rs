@@ -3,8 +3,8 @@
 
 use raft_sim::judge::{RunConfig, judge};
 use raft_sim::{
-    ClientFault, ClusterVariant, Command, DiskFault, DriverBugs, InitialDisks, Invariant,
-    NemesisSettings, Op, Scenario, StoreBug, TimedCommand, World,
+    ClientFault, ClusterVariant, Command, DiskFault, DriverBugs, Invariant, NemesisSettings, Op,
+    Scenario, StoreBug, TimedCommand, World,
 };
 
 /// A scenario with the default settings, in which one client sends these operations, one a second.
@@ -130,7 +130,7 @@ fn a_run_that_begins_with_data_is_judged_from_there() {
     world.run_until(10_000_000);
     for sessions in [false, true] {
         let mut scenario =
-            Scenario { start: Some(Box::new(InitialDisks::of(&world))), ..before.clone() };
+            Scenario { start: Some(Box::new(world.disks_after_power_cut())), ..before.clone() };
         scenario.settings.sessions = sessions;
         let later = [Command::request(get("k")), Command::HealAll];
         let timed =

@@ -90,6 +90,9 @@ fn a_timeline_marks_each_broken_rule_and_a_judge_stops_at_the_first() {
 #[test]
 fn only_a_rule_that_a_run_can_break_may_end_it() {
     for name in ["I20", "L1", "I0", "i6", ""] {
-        assert_eq!(run(39, name).validate(), Err(ScenarioError::NoEndRule(name.into())));
+        assert_eq!(
+            World::validate_scenario(&run(39, name)),
+            Err(ScenarioError::NoEndRule(name.into()))
+        );
     }
 }

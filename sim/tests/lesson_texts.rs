@@ -1,7 +1,7 @@
 //! A lesson holds its texts in several languages.
 
 use raft_sim::sharing::lesson::Lesson;
-use raft_sim::{Moment, Quantity, SharedRun};
+use raft_sim::{Quantity, SharedRun};
 
 const LESSON: &str = r#"{
   "scenario": { "version": 1, "seed": 7, "peers": 3 },
@@ -58,7 +58,7 @@ fn a_moment_without_a_number_of_events_is_after_all_of_them() {
     let world = shared.play().unwrap();
     assert_eq!(world.now_us(), 800_000);
     assert!(world.next_event_us().unwrap() > 800_000);
-    assert!(world.events_handled() > 0 && Moment::of(&world).events == world.events_handled());
+    assert!(world.events_handled() > 0 && world.moment().events == world.events_handled());
 }
 
 /// The lesson with these further fields in its step.

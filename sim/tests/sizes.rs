@@ -209,7 +209,10 @@ fn more_than_32_mib_of_long_values_are_refused_and_change_nothing() {
     timeline.tick_back();
     let refusal = timeline.apply(put(1, 1_025)).unwrap_err();
     assert!(matches!(refusal, TimelineError::Command(ScenarioError::Range { .. })), "{refusal}");
-    assert_eq!((timeline.branches().len(), timeline.scenario().validate()), (1, Ok(())));
+    assert_eq!(
+        (timeline.branches().len(), World::validate_scenario(&timeline.scenario())),
+        (1, Ok(()))
+    );
     timeline.apply(put(1, 1_024)).unwrap();
 
     scenario.commands.extend((0..2).map(timed));

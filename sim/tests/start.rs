@@ -41,7 +41,7 @@ fn from(world: &World, start: InitialDisks) -> Scenario {
 #[test]
 fn a_run_goes_on_from_the_disks_of_an_earlier_one() {
     let before = played();
-    let scenario = from(&before, InitialDisks::of(&before));
+    let scenario = from(&before, before.disks_after_power_cut());
     let mut world = World::new(&scenario).unwrap();
     assert_eq!((world.now_us(), world.epoch()), (8_000_000, 1));
     world.apply(Command::request(Op::Get { key: "k11".into() })).unwrap();
@@ -57,7 +57,7 @@ fn a_run_goes_on_from_the_disks_of_an_earlier_one() {
     again.run_until(12_000_000);
     assert_eq!(again.digest(), world.digest());
     // The same works for another restart.
-    let next = World::new(&from(&world, InitialDisks::of(&world))).unwrap();
+    let next = World::new(&from(&world, world.disks_after_power_cut())).unwrap();
     assert_eq!(next.epoch(), 2);
 }
 
@@ -66,8 +66,8 @@ fn it_is_the_same_run_as_one_that_is_resumed() {
     let before = played();
     let disks = before.nodes().map(|(id, node)| (id, node.disk().clone())).collect();
     let resume = Resume { now_us: 8_000_000, epoch: 1, last_request: before.last_request(), disks };
-    let start = InitialDisks::of_resume(&resume, 4);
-    assert_eq!(start, InitialDisks::of(&before));
+    let start = resume.initial_disks(4);
+    assert_eq!(start, before.disks_after_power_cut());
     let mut resumed =
         World::resume(&Scenario { commands: vec![], ..before.scenario().clone() }, resume).unwrap();
     let mut started = World::new(&from(&before, start)).unwrap();
@@ -93,7 +93,7 @@ fn disks_with_too_large_clocks_or_counters_are_refused() {
 #[test]
 fn only_the_peer_with_an_invalid_disk_stops() {
     let before = played();
-    let mut start = InitialDisks::of(&before);
+    let mut start = before.disks_after_power_cut();
     let garbage = |(key, _): (&Bytes, &Bytes)| (key.clone(), Bytes::from_static(&[0xff; 7]));
     start.disks[1].raft = start.disks[1].raft.iter().map(garbage).collect();
     let mut world = World::new(&from(&before, start)).unwrap();
@@ -110,7 +110,7 @@ fn only_the_peer_with_an_invalid_disk_stops() {
 fn too_large_disks_are_refused_by_name() {
     let before = played();
     let refused = |change: &dyn Fn(&mut InitialDisks)| {
-        let mut start = InitialDisks::of(&before);
+        let mut start = before.disks_after_power_cut();
         change(&mut start);
         World::new(&from(&before, start)).unwrap_err().quantity().unwrap()
     };
@@ -229,7 +229,7 @@ impl Harm {
 fn some_harm_stops_a_peer_and_some_does_not() {
     let before = played();
     let stopped = |which: usize, change: &dyn Fn(&mut Vec<u8>)| {
-        let mut start = InitialDisks::of(&before);
+        let mut start = before.disks_after_power_cut();
         let records = start.disks[0].raft.iter().enumerate();
         let harmed = records.map(|(position, (key, value))| {
             let mut value = value.to_vec();
@@ -243,7 +243,7 @@ fn some_harm_stops_a_peer_and_some_does_not() {
         world.run_until(world.now_us() + 2_000_000);
         world.node(1).unwrap().failure().is_some()
     };
-    let records = InitialDisks::of(&before).disks[0].raft.iter().count();
+    let records = before.disks_after_power_cut().disks[0].raft.iter().count();
     assert!(!stopped(usize::MAX, &|_| {}));
     assert!((0..records).any(|which| stopped(which, &|value| value.clear())));
     assert!((0..records).all(|which| stopped(which, &|value| value.insert(0, 0xff))));
@@ -264,7 +264,7 @@ fn varint(mut number: u64) -> Vec<u8> {
 #[ignore = "slow: cargo xtask test slow"]
 fn no_number_on_a_disk_is_too_large_or_too_small() {
     let before = played();
-    let start = InitialDisks::of(&before);
+    let start = before.disks_after_power_cut();
     let with = |raft: bool, which: usize, value: Vec<u8>| {
         let mut start = start.clone();
         let disk = &mut start.disks[0];
@@ -302,7 +302,7 @@ fn check_harmed_disks(cases: u32, rng_seed: RngSeed) {
     )| {
         thread_local!(static PLAYED: World = played());
         let scenario = PLAYED.with(|before| {
-            let mut start = InitialDisks::of(before);
+            let mut start = before.disks_after_power_cut();
             for (harm, which, disk, raft) in &harms {
                 let disk = &mut start.disks[*disk];
                 let engine = if *raft { &mut disk.raft } else { &mut disk.kv };
@@ -315,7 +315,7 @@ fn check_harmed_disks(cases: u32, rng_seed: RngSeed) {
                 let _ = world.apply(put(1));
                 world.run_until(scenario.start.as_ref().unwrap().now_us + 2_000_000);
                 // A run from unknown disks is as valid as any other.
-                prop_assert_eq!(world.scenario().validate(), Ok(()));
+                prop_assert_eq!(World::validate_scenario(world.scenario()), Ok(()));
             }
             Err(error) => prop_assert!(matches!(error, ScenarioError::Range { .. }), "{error}"),
         }

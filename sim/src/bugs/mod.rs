@@ -1,7 +1,7 @@
 //! The bug zoo: clusters with one deliberate bug each, to prove that the invariants notice it.
 //!
 //! A bug is a [`ClusterVariant`]: a core or a store with one rule replaced, or a driver that makes
-//! a mistake. A scenario names its bug by number, so [`Scenario::variant`] is defined here.
+//! a mistake. A scenario names its bug by number, so [`ClusterVariant::of`] is defined here.
 //! `docs/extending.md` shows how to add a bug.
 //!
 //! | file | what it holds |
@@ -15,7 +15,6 @@ mod minimal_scenarios;
 pub(crate) mod table;
 
 use crate::invariants::Invariant;
-use crate::invariants::row::InvariantRow;
 use crate::scenario::nemesis::FaultClass;
 use crate::scenario::{Reads, Scenario, ScenarioError, Settings};
 use crate::world::variant::ClusterVariant;
@@ -87,37 +86,17 @@ impl Bug {
     }
 }
 
-impl Scenario {
-    /// The variant of the cluster: honest, unless the scenario names a bug.
+impl ClusterVariant {
+    /// The cluster of a scenario: honest, unless the scenario names a bug.
     ///
     /// # Errors
     /// The scenario names a bug that the zoo does not have, or has not implemented.
-    pub fn variant(&self) -> Result<ClusterVariant, ScenarioError> {
-        let Some(bug) = self.bug else { return Ok(ClusterVariant::default()) };
+    pub fn of(scenario: &Scenario) -> Result<Self, ScenarioError> {
+        let Some(bug) = scenario.bug else { return Ok(Self::default()) };
         match Bug::by_id(bug).ok_or(ScenarioError::NoBug(bug))?.make {
             Implementation::Broken(broken) => Ok((broken.variant)()),
             Implementation::Missing(reason) => Err(ScenarioError::UnmadeBug { bug, reason }),
         }
-    }
-
-    /// Refuses a scenario that cannot be run, or would never end.
-    ///
-    /// # Errors
-    /// Returns the first problem in the scenario.
-    pub fn validate(&self) -> Result<(), ScenarioError> {
-        self.validate_limits()?;
-        if let Some(id) = &self.end_rule
-            && self.end_invariant().is_none()
-        {
-            return Err(ScenarioError::NoEndRule(id.clone()));
-        }
-        self.variant().map(drop)
-    }
-
-    /// The invariant of [`end_rule`](Self::end_rule).
-    pub(crate) fn end_invariant(&self) -> Option<Invariant> {
-        let invariant = Invariant::with_id(self.end_rule.as_deref()?)?;
-        InvariantRow::of(invariant).timing.can_end_a_run().then_some(invariant)
     }
 }
 

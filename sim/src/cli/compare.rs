@@ -23,7 +23,8 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
         if args.with.is_empty() { SettingChange::all(&scenario) } else { args.with.clone() };
     let refuse = |change, error: ScenarioError| format!("{change}: {error}");
     for &change in &changes {
-        change.apply_to(&scenario).validate().map_err(|error| refuse(change, error))?;
+        World::validate_scenario(&change.apply_to(&scenario))
+            .map_err(|error| refuse(change, error))?;
     }
     let first = judged(&scenario, &trial, moment_us, out)?;
     out.say_judged(&first, &args.which.words());

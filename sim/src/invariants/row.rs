@@ -3,6 +3,7 @@
 use std::fmt;
 
 use super::Invariant;
+use crate::scenario::Scenario;
 use crate::scenario::wording::TextStyle;
 
 /// All that is known about an invariant, apart from its check.
@@ -133,7 +134,7 @@ macro_rules! invariants {
             /// The row of this invariant.
             pub fn of(invariant: Invariant) -> &'static Self {
                 use super::row::{CheckTiming, InvariantGroup, InvariantKind, InvariantRow};
-                use crate::scenario::wording::say;
+use crate::scenario::wording::say;
                 static ROWS: &[InvariantRow] = &[$(InvariantRow {
                     id: $id,
                     name: $name,
@@ -179,6 +180,14 @@ impl Invariant {
     /// The invariant with this id.
     pub(crate) fn with_id(id: &str) -> Option<Self> {
         Self::TABLE.iter().copied().find(|invariant| invariant.id() == id)
+    }
+}
+
+impl Scenario {
+    /// The invariant of [`end_rule`](Self::end_rule).
+    pub(crate) fn end_invariant(&self) -> Option<Invariant> {
+        let invariant = Invariant::with_id(self.end_rule.as_deref()?)?;
+        InvariantRow::of(invariant).timing.can_end_a_run().then_some(invariant)
     }
 }
 

@@ -83,6 +83,7 @@ impl Load {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::world::World;
 
     /// Returns the number of requests in the seed's scenario, and the number of clients that send
     /// them.
@@ -105,7 +106,7 @@ mod tests {
         for seed in 0..20 {
             let trial = busy();
             let scenario = trial.scenario(seed);
-            assert_eq!(scenario.validate(), Ok(()));
+            assert_eq!(World::validate_scenario(&scenario), Ok(()));
             assert_eq!((scenario.peers, scenario.settings.tick_us), (5, 50_000));
             assert_eq!(
                 (scenario.settings.latency.max_us, scenario.settings.sync.max_us),

@@ -57,7 +57,7 @@ impl MinimalScenario {
 /// # Errors
 /// A scenario that cannot be run.
 pub fn judge_with_named_bug(scenario: &Scenario) -> Result<Verdict, ScenarioError> {
-    let variant = scenario.variant()?;
+    let variant = ClusterVariant::of(scenario)?;
     match scenario.bug.and_then(Bug::by_id) {
         Some(bug) => bug.play(scenario),
         None => judge(scenario, variant),
@@ -68,11 +68,12 @@ pub fn judge_with_named_bug(scenario: &Scenario) -> Result<Verdict, ScenarioErro
 mod tests {
     use super::*;
     use crate::bugs::ZOO;
+    use crate::world::World;
 
     fn validate_trials(seeds: u64) {
         for trial in ZOO.iter().filter_map(Bug::trial) {
             for seed in 0..seeds {
-                assert_eq!(trial.scenario(seed).validate(), Ok(()));
+                assert_eq!(World::validate_scenario(&trial.scenario(seed)), Ok(()));
             }
         }
     }

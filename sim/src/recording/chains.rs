@@ -6,6 +6,7 @@
 //! matching logs, and these give equal state machines.
 
 use super::Symptom::{self, *};
+use super::raftstore_rule::RaftstoreRule::{self, *};
 
 impl Symptom {
     /// Returns true if correct code may show `later` after this.
@@ -106,5 +107,46 @@ impl Symptom {
                 | RefusedPutTakesEffect
                 | AnswersContradict
         )
+    }
+}
+
+impl RaftstoreRule {
+    pub(crate) fn leads_to(self, later: Self) -> bool {
+        match later {
+            RaftStateUnsaved => self == StateFalls,
+            StateFalls => matches!(self, RaftStateUnsaved | ApplyStateUnsaved | RegionUnsaved),
+            StoreMetaDiffers | MembersDiffer | EpochReused => self.damages_region(),
+            ReplicasDiffer => self.damages_region() || self == ApplyStateUnsaved,
+            StaleRead => self.damages_region() || self == ReplicasDiffer,
+            _ => false,
+        }
+    }
+
+    pub(crate) fn leads_to_symptom(self, later: Symptom) -> bool {
+        match self {
+            RaftStateUnsaved => matches!(later, TermLost | VoteLost | EntriesLost),
+            StateFalls => matches!(later, TermLost | VoteLost | TermFalls | CommitFalls),
+            ApplyStateUnsaved => {
+                matches!(later, AppliesOutOfOrder | AppliesBehindSnapshot | SnapshotGoesBack)
+            }
+            // Peers that disagree about the members count different majorities.
+            _ => self.damages_region() && (later == TwoLeaders || TwoLeaders.leads_to(later)),
+        }
+    }
+
+    pub(crate) fn follows_symptom(self, earlier: Symptom) -> bool {
+        match self {
+            StateFalls => matches!(earlier, TermFalls | TermLost | SnapshotGoesBack),
+            ReplicasDiffer | StaleRead | EpochReused => earlier.damages_data(),
+            _ => false,
+        }
+    }
+
+    pub(crate) fn can_stall(self) -> bool {
+        self.damages_region() || self == NeverAnswered
+    }
+
+    pub(crate) fn damages_region(self) -> bool {
+        matches!(self, RegionUnsaved | StoreMetaDiffers | MembersDiffer | EpochReused)
     }
 }

@@ -69,7 +69,7 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
 
     /// Runs a candidate, and keeps it if it fails.
     fn attempt(&mut self, candidate: Scenario) -> bool {
-        if self.left == 0 || candidate == self.best || candidate.validate().is_err() {
+        if self.left == 0 || candidate == self.best || candidate.validate_limits().is_err() {
             return false;
         }
         self.left -= 1;

@@ -56,7 +56,7 @@ impl PlayedRun {
         world.remember_nothing();
         while world.next_event_us().is_some_and(|next_us| next_us <= at_us) && world.step() {}
         let needs_judge = world.violation().is_none() || !verdict.added_commands.is_empty();
-        Some(Self { scenario, given_commands, moment: Moment::of(&world), needs_judge })
+        Some(Self { scenario, given_commands, moment: world.moment(), needs_judge })
     }
 }
 
@@ -129,7 +129,7 @@ mod tests {
             panic!("{finding}")
         };
         let mut world = World::new(&played.scenario).unwrap();
-        played.moment.reach(&mut world);
+        world.reach(played.moment);
         assert_eq!((world.leader(), world.term(leader.0)), (Some(leader.0), Some(term)));
         assert_eq!(world.writes_every_us(), 0);
         assert_eq!(played.scenario.commands[..played.given_commands], scenario.commands);

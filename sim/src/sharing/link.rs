@@ -151,7 +151,7 @@ impl From<Scenario> for SharedRun {
 impl SharedRun {
     /// Shares the run of a world at its present moment.
     pub fn of(world: &World) -> Self {
-        Self { moment: Some(Moment::of(world)), ..Self::from(world.scenario().clone()) }
+        Self { moment: Some(world.moment()), ..Self::from(world.scenario().clone()) }
     }
 
     /// Checks that the run and its lesson are valid, and that no text is too long.
@@ -159,7 +159,7 @@ impl SharedRun {
     /// # Errors
     /// Returns the first error.
     pub fn validate(&self) -> Result<(), ScenarioError> {
-        self.scenario.validate()?;
+        World::validate_scenario(&self.scenario)?;
         self.moment.map_or(Ok(()), |moment| validate_moment(moment, &self.scenario))?;
         in_range(Quantity::NumberOfViews, self.view.len() as u64, 0, VIEW_MAX as u64)?;
         for (name, text) in &self.view {
@@ -188,8 +188,8 @@ impl SharedRun {
     /// Returns an error if the scenario is not valid.
     pub fn play(&self) -> Result<World, ScenarioError> {
         let mut world = World::new(&self.scenario)?;
-        match &self.moment {
-            Some(moment) => moment.reach(&mut world),
+        match self.moment {
+            Some(moment) => world.reach(moment),
             None => world.run_until(self.end_us()),
         }
         Ok(world)

@@ -111,7 +111,7 @@ impl Origin {
             // The moment has only a time and no number of events, so there is nothing to compare.
             return self.without_facts();
         }
-        if Moment::of(world) != moment {
+        if world.moment() != moment {
             let Moment { at_us, events: was } = moment;
             return Rerun::Other(Difference::Events { at_us, was, is: events });
         }

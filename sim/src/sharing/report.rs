@@ -145,7 +145,7 @@ fn outcome(text: &mut String, world: &World, violation: Option<&Violation>) {
         };
         line(text, &format!("- n{id}: {state}"));
     }
-    let Moment { events, at_us } = Moment::of(world);
+    let Moment { events, at_us } = world.moment();
     let digest = world.digest();
     let at = seconds(at_us);
     match violation {
@@ -195,7 +195,7 @@ fn plain(text: &str) -> String {
 /// A test in Rust that uses this crate. It fails unless the run reaches the same state as `world`,
 /// with the same violation or none.
 pub fn rust_test(shared: &SharedRun, world: &World) -> String {
-    let moment = Some(Moment::of(world));
+    let moment = Some(world.moment());
     let shared = SharedRun { moment, ..SharedRun::from(shared.scenario.clone()) };
     if let Some(violation) = world.violation()
         && shared.play().is_ok_and(|replay| replay.violation().is_none())

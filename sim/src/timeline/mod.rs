@@ -96,7 +96,7 @@ impl Timeline {
     /// As [`new`](Self::new), with `budget` bytes for copies of the world. The first copy is always
     /// kept. The copy of the head is kept while the cursor is elsewhere.
     pub fn with_budget(mut world: World, budget: u64) -> Self {
-        let (start, tape) = (Moment::of(&world), Tape::new(&world));
+        let (start, tape) = (world.moment(), Tape::new(&world));
         let (id, name, fork, done) = (1, None, None, Vec::new());
         let mut checkpoints = Checkpoints::new(budget);
         let (copy, bytes) = (world.checkpoint(), world.checkpoint_bytes());
@@ -137,7 +137,7 @@ impl Timeline {
 
     /// The moment of the cursor.
     pub fn moment(&self) -> Moment {
-        Moment::of(&self.world)
+        self.world.moment()
     }
 
     /// The first moment.
@@ -387,7 +387,7 @@ impl Timeline {
         }
         if at_head {
             let bytes = world.checkpoint_bytes();
-            self.add_copy(Moment::of(&world), world.into_checkpoint(), bytes);
+            self.add_copy(world.moment(), world.into_checkpoint(), bytes);
         }
     }
 

@@ -34,7 +34,7 @@ impl Timeline {
             let Some(events) = start.events_handled().checked_sub(1) else {
                 return Some(AtPosition { world: start.clone(), lasts: true });
             };
-            start = &self.checkpoints.before(&path, Moment { events, ..Moment::of(start) })?.world;
+            start = &self.checkpoints.before(&path, Moment { events, ..start.moment() })?.world;
         }
         let mut copy = self.copy_to_replay(start);
         copy.set_breakpoint(peer, position);

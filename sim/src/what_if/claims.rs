@@ -10,7 +10,6 @@ use super::round::Round;
 use super::run::{LATENCY_US, Run, id, play};
 use crate::scenario::Settings;
 use crate::scenario::command::Command;
-use crate::scenario::initial_disks::InitialDisks;
 use crate::scenario::wording::say;
 use crate::sharing::link::SharedRun;
 
@@ -37,7 +36,7 @@ impl Answers {
         if let Claim::Repairs(_) = claim {
             let append_bytes_max = Settings::default().append_bytes_max;
             let settings = Settings { append_bytes_max, ..run.world.scenario().settings };
-            run.restart(InitialDisks::of(&run.world), settings)?;
+            run.restart(run.world.disks_after_power_cut(), settings)?;
         }
         if claim != Claim::Occurs {
             let added: Vec<_> = cluster.peers().skip(self.peers().len()).collect();
@@ -105,7 +104,7 @@ impl Answers {
         let mut run = self.play_history()?;
         let Settings { election_tick, first_index, .. } = run.world.scenario().settings;
         let settings = Settings { election_tick, first_index, ..Settings::default() };
-        run.restart(InitialDisks::of(&run.world), settings)?;
+        run.restart(run.world.disks_after_power_cut(), settings)?;
         play(&mut run.world, &self.crashes(), 0)?;
         Some(SharedRun::of(&run.world))
     }
@@ -123,7 +122,7 @@ impl Answers {
         })?;
         history.iter().try_for_each(|round| run.round(round))?;
         // Only the disks go on. A request or a filter of the history would change the logs later.
-        run.step_from_disks(InitialDisks::of(&run.world), self.crashes(), &|style| {
+        run.step_from_disks(run.world.disks_after_power_cut(), self.crashes(), &|style| {
             say!(
                 style,
                 "After a power cut there is no leader, and these are your logs.",

@@ -159,8 +159,8 @@ impl Run {
 
     /// Goes on with a new run, in which the leader has its disk from the moment of its win.
     fn drop_no_op(&mut self, leader: usize, at_win: &World) -> Option<()> {
-        let mut start = InitialDisks::of(&self.world);
-        start.disks[leader] = InitialDisks::of(at_win).disks.swap_remove(leader);
+        let mut start = self.world.disks_after_power_cut();
+        start.disks[leader] = at_win.disks_after_power_cut().disks.swap_remove(leader);
         self.logs[leader].pop();
         let peer = id(leader);
         self.step_from_disks(start, Vec::new(), &|style| say!(style, "Our leaders append a no-op, but Figure 2 does not require one, so we remove it from peer {peer}'s disk and restart all peers.", "我们的领导者会追加一个空条目（no-op），但图 2 并不要求这样做。因此我们把它从节点 {peer} 的磁盘上去掉，并重启所有节点。"))
@@ -234,7 +234,7 @@ impl Run {
         play_us: u64,
         text: Text<'_>,
     ) -> Option<()> {
-        let (scenario, moment) = (self.world.scenario().clone(), Moment::of(&self.world));
+        let (scenario, moment) = (self.world.scenario().clone(), self.world.moment());
         play(&mut self.world, &commands, play_us)?;
         let mut step = Step {
             text: text(TextStyle::English),

@@ -8,35 +8,37 @@ use super::{Resume, World};
 use crate::scenario::initial_disks::{DiskContents, InitialDisks};
 use crate::sorting;
 
-impl InitialDisks {
-    /// The disks of this world after a power cut at this moment.
-    pub fn of(world: &World) -> Self {
-        Self {
-            now_us: world.now_us(),
-            epoch: world.epoch() + 1,
-            last_request: world.last_request(),
-            disks: world.nodes().map(|(_, node)| DiskContents::of(node.disk())).collect(),
+impl World {
+    /// The disks after a power cut at this moment.
+    pub fn disks_after_power_cut(&self) -> InitialDisks {
+        InitialDisks {
+            now_us: self.now_us(),
+            epoch: self.epoch() + 1,
+            last_request: self.last_request(),
+            disks: self.nodes().map(|(_, node)| DiskContents::of(node.disk())).collect(),
         }
     }
+}
 
-    /// Builds the initial disks of `stores` stores from `resume`, so that the scenario describes
-    /// the whole run. A store that `resume` lacks gets an empty disk.
-    pub fn of_resume(resume: &Resume, stores: u64) -> Self {
+impl Resume {
+    /// The initial disks of `stores` stores, so that a scenario describes the whole run. A store
+    /// that is missing here gets an empty disk.
+    pub fn initial_disks(&self, stores: u64) -> InitialDisks {
         let empty = Engines::default();
-        let disk = |id| DiskContents::of(resume.disks.get(&id).unwrap_or(&empty));
-        Self {
-            now_us: resume.now_us,
-            epoch: resume.epoch,
-            last_request: resume.last_request,
+        let disk = |id| DiskContents::of(self.disks.get(&id).unwrap_or(&empty));
+        InitialDisks {
+            now_us: self.now_us,
+            epoch: self.epoch,
+            last_request: self.last_request,
             disks: (1..=stores).map(disk).collect(),
         }
     }
 
-    /// Converts the disks to a [`Resume`], from which a world can start.
-    pub(crate) fn to_resume(&self) -> Resume {
+    /// What a world starts from, if its scenario has these disks.
+    pub(crate) fn of(start: &InitialDisks) -> Self {
         let disks: BTreeMap<u64, Engines> =
-            sorting::inserted((1..).zip(self.disks.iter().map(DiskContents::engines)));
-        let Self { now_us, epoch, last_request, .. } = *self;
-        Resume { now_us, epoch, last_request, disks }
+            sorting::inserted((1..).zip(start.disks.iter().map(DiskContents::engines)));
+        let InitialDisks { now_us, epoch, last_request, .. } = *start;
+        Self { now_us, epoch, last_request, disks }
     }
 }

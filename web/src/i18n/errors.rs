@@ -281,6 +281,7 @@ mod tests {
     use raft_sim::{Command, LinkError, Op, Scenario, SharedRun};
 
     use super::*;
+    use raft_sim::World;
 
     #[track_caller]
     fn assert_has(text: &str, parts: &[&str]) {
@@ -295,13 +296,13 @@ mod tests {
         assert_has(&Lang::En.reason(&error), &["key", "1 to 256 bytes"]);
         assert_has(&Lang::Zh.reason(&error), &["键", "1 到 256 个字节", "汉字"]);
         let none = Scenario { peers: 0, ..Scenario::new(1) };
-        let error = LinkError::from(none.validate().unwrap_err());
+        let error = LinkError::from(World::validate_scenario(&none).unwrap_err());
         let (en, zh) = (Lang::En.reason(&error), Lang::Zh.reason(&error));
         assert_has(&en, &["cannot run", "peers", "1 to 9", "not 0"]);
         assert_has(&zh, &["无法运行", "节点数", "1 到 9", "不是 0"]);
         let mut slow = Scenario::new(1);
         slow.settings.tick_us = 7;
-        let error = slow.validate().unwrap_err();
+        let error = World::validate_scenario(&slow).unwrap_err();
         assert_has(&Lang::En.reason(&error), &["tick", "0.1 ms to 3600000 ms", "0.007 ms"]);
     }
 
@@ -309,7 +310,7 @@ mod tests {
     fn the_settings_of_the_first_run_are_named_in_chinese_and_with_their_unit() {
         let mut scenario = Scenario::new(1);
         scenario.settings.write_every_us = 7_200_000_000;
-        let error = scenario.validate().unwrap_err();
+        let error = World::validate_scenario(&scenario).unwrap_err();
         assert_eq!(Lang::Zh.reason(&error), "写入间隔须为 0 ms 到 3600000 ms，而不是 7200000 ms");
     }
 

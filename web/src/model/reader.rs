@@ -78,7 +78,7 @@ impl Reader {
 
     /// Notes the caption of `world`. Returns true if it is a new one.
     pub fn look(&mut self, world: &World, describe: Describe<'_>) -> bool {
-        self.moment = Moment::of(world);
+        self.moment = world.moment();
         let words = describe(world);
         if words == self.shown {
             return false;
@@ -111,7 +111,7 @@ impl Reader {
     /// Starts a frame. Returns the real time since the last one.
     pub fn begin_frame(&mut self, world: &World, describe: Describe<'_>, frame_ms: f64) -> f64 {
         // A gesture or a seek may have changed what comes next.
-        if self.moment != Moment::of(world) {
+        if self.moment != world.moment() {
             (self.last_us, self.moved_ms) = (None, frame_ms);
         }
         let passed_ms = frame_ms - std::mem::replace(&mut self.now_ms, frame_ms);

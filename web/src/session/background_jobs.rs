@@ -7,10 +7,11 @@
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
+use raft_sim::World;
 use raft_sim::search::{BugSearchSettings, RunVerdict};
 use raft_sim::timeline::comparison::{Comparison, SettingChange};
 use raft_sim::timeline::{Timeline, TimelineError};
-use raft_sim::{Moment, Scenario, ScenarioError};
+use raft_sim::{Scenario, ScenarioError};
 
 use super::failures::JudgedLink;
 use crate::model::search_progress::SearchProgress;
@@ -102,14 +103,14 @@ impl BackgroundJobs {
         let mut compare = self.compare.borrow_mut();
         // The second run would ignore a new setting that conflicts with its own.
         let conflicts = |it: &mut Comparison| {
-            it.change().apply_to(here.head_world().present()).validate().is_err()
+            World::validate_scenario(&it.change().apply_to(here.head_world().present())).is_err()
         };
         let has_ended = compare.take_if(conflicts).is_some();
         let Some(compare) = compare.as_mut() else { return has_ended };
-        let before = (Moment::of(compare.world()), compare.divergence().is_some());
+        let before = (compare.world().moment(), compare.divergence().is_some());
         let deadline = now_ms() + COMPARE_MS;
         compare.follow(here, || now_ms() < deadline);
-        before != (Moment::of(compare.world()), compare.divergence().is_some())
+        before != (compare.world().moment(), compare.divergence().is_some())
     }
 }
 
@@ -204,7 +205,7 @@ pub(super) fn ask_judge(
     };
     let on_failure = move |why| failed(Err(JobFailure::Worker(why)));
     // Unlike a worker's text, the typed error can be told in the user's language.
-    let started = (scenario.validate().map_err(JobFailure::Refused))
+    let started = (World::validate_scenario(&scenario).map_err(JobFailure::Refused))
         .and_then(|()| WorkerHandle::start(on_news, on_failure).map_err(JobFailure::Worker));
     match started {
         Ok(worker) => {

@@ -1,7 +1,7 @@
 //! Finds the root cause of each failure of a run.
 //!
 //! A failure has another as its root only along known links. `recording/chains.rs` has those between
-//! Raft's invariants, and this file adds the raftstore, stalls and the tester's message.
+//! the rules of Raft and of the raftstore, and this file adds stalls and the tester's message.
 
 use std::cmp::Reverse;
 
@@ -57,48 +57,5 @@ impl Cause {
     fn raftstore_rule(&self) -> Option<RaftstoreRule> {
         let Signature::Raftstore(rule) = self.signature else { return None };
         Some(rule)
-    }
-}
-
-impl RaftstoreRule {
-    fn leads_to(self, later: Self) -> bool {
-        match later {
-            RaftStateUnsaved => self == StateFalls,
-            StateFalls => matches!(self, RaftStateUnsaved | ApplyStateUnsaved | RegionUnsaved),
-            StoreMetaDiffers | MembersDiffer | EpochReused => self.damages_region(),
-            ReplicasDiffer => self.damages_region() || self == ApplyStateUnsaved,
-            StaleRead => self.damages_region() || self == ReplicasDiffer,
-            _ => false,
-        }
-    }
-
-    fn leads_to_symptom(self, later: Symptom) -> bool {
-        use Symptom::*;
-        match self {
-            RaftStateUnsaved => matches!(later, TermLost | VoteLost | EntriesLost),
-            StateFalls => matches!(later, TermLost | VoteLost | TermFalls | CommitFalls),
-            ApplyStateUnsaved => {
-                matches!(later, AppliesOutOfOrder | AppliesBehindSnapshot | SnapshotGoesBack)
-            }
-            // Peers that disagree about the members count different majorities.
-            _ => self.damages_region() && (later == TwoLeaders || TwoLeaders.leads_to(later)),
-        }
-    }
-
-    fn follows_symptom(self, earlier: Symptom) -> bool {
-        use Symptom::*;
-        match self {
-            StateFalls => matches!(earlier, TermFalls | TermLost | SnapshotGoesBack),
-            ReplicasDiffer | StaleRead | EpochReused => earlier.damages_data(),
-            _ => false,
-        }
-    }
-
-    fn can_stall(self) -> bool {
-        self.damages_region() || self == NeverAnswered
-    }
-
-    fn damages_region(self) -> bool {
-        matches!(self, RegionUnsaved | StoreMetaDiffers | MembersDiffer | EpochReused)
     }
 }

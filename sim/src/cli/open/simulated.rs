@@ -54,8 +54,8 @@ fn first_violation(scenario: &Scenario, out: &Output) -> Result<Option<Moment>, 
 fn moment_of_violation(scenario: &Scenario, at_us: u64) -> Result<Moment, String> {
     let mut world = World::new(scenario).map_err(|error| error.to_string())?;
     let latest = Moment { events: u64::MAX, at_us };
-    while world.violations().is_empty() && latest.approach(&mut world) {}
-    Ok(Moment::of(&world))
+    while world.violations().is_empty() && world.approach(latest) {}
+    Ok(world.moment())
 }
 
 fn file(run: &SharedRun) -> Result<String, String> {

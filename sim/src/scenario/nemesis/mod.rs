@@ -286,7 +286,7 @@ mod tests {
             let settings =
                 NemesisSettings { faults_us: Some(5_000_000), ..NemesisSettings::default() };
             let nemesis = Nemesis::new(seed, &settings);
-            assert_eq!(nemesis.scenario.validate(), Ok(()), "seed {seed}");
+            assert_eq!(nemesis.scenario.validate_limits(), Ok(()), "seed {seed}");
             assert_eq!(nemesis, Nemesis::new(seed, &settings), "seed {seed}");
             let json = serde_json::to_string(&nemesis.scenario).unwrap();
             let read = serde_json::from_str::<Scenario>(&json).unwrap();
@@ -303,7 +303,7 @@ mod tests {
             requests_per_second: Some(1_000),
             ..NemesisSettings::default()
         };
-        assert_eq!(Nemesis::scenario(1, &settings).validate(), Ok(()));
+        assert_eq!(Nemesis::scenario(1, &settings).validate_limits(), Ok(()));
     }
 
     #[test]

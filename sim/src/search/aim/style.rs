@@ -203,6 +203,7 @@ fn slow_down_state_machines(settings: &mut Settings) {
 mod tests {
     use super::*;
     use crate::bugs::{Bug, ZOO};
+    use crate::world::World;
 
     #[test]
     fn every_style_gives_a_valid_scenario() {
@@ -210,7 +211,7 @@ mod tests {
         let config = RunConfig::honest(nemesis);
         for style in 0..3_000 {
             let scenario = Style::draw(&config, style).plan.scenario;
-            assert_eq!(scenario.validate(), Ok(()), "style {style}");
+            assert_eq!(World::validate_scenario(&scenario), Ok(()), "style {style}");
         }
     }
 
@@ -221,7 +222,12 @@ mod tests {
             config.nemesis.faults_us = Some(1);
             for style in 0..200 {
                 let scenario = Style::draw(&config, style).plan.scenario;
-                assert_eq!(scenario.validate(), Ok(()), "bug {:?}, style {style}", config.bug);
+                assert_eq!(
+                    World::validate_scenario(&scenario),
+                    Ok(()),
+                    "bug {:?}, style {style}",
+                    config.bug
+                );
             }
         }
     }

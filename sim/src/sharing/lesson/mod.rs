@@ -30,6 +30,7 @@ use crate::input::bounded;
 use crate::scenario::command::Command;
 use crate::scenario::moment::Moment;
 use crate::scenario::{HOUR_US, Quantity, Scenario, ScenarioError, in_range};
+use crate::world::World;
 
 pub(crate) const STEPS_MAX: usize = 50;
 const TITLE_BYTES_MAX: u64 = 300;
@@ -228,7 +229,7 @@ impl Lesson {
         in_range(Quantity::NumberOfSteps, self.steps.len() as u64, 1, STEPS_MAX as u64)?;
         for step in &self.steps {
             if let Some(scenario) = &step.scenario {
-                scenario.validate()?;
+                World::validate_scenario(&scenario)?;
                 stores = scenario.at_end().stores();
             }
             let solution = step.solution.iter().map(|it| &it.command);

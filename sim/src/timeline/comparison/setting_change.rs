@@ -6,6 +6,7 @@ use std::str::FromStr;
 use crate::bugs::ZOO;
 use crate::scenario::command::Command;
 use crate::scenario::{Reads, Scenario, Span};
+use crate::world::World;
 
 /// A latency that is high enough to disturb elections.
 const SLOW: Span = Span { min_us: 80_000, max_us: 160_000 };
@@ -63,7 +64,7 @@ impl SettingChange {
         if scenario.bug.is_some() {
             all.push(Self::Bug(None));
         }
-        all.retain(|change| change.apply_to(scenario).validate().is_ok());
+        all.retain(|change| World::validate_scenario(&change.apply_to(scenario)).is_ok());
         all
     }
 

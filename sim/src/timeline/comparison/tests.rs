@@ -3,6 +3,7 @@
 use super::*;
 use crate::scenario::command::Command;
 use crate::scenario::{Op, Reads, Scenario, Settings};
+use crate::world::World;
 
 fn timeline() -> Timeline {
     Timeline::new(World::new(&Scenario::new(7)).unwrap())
@@ -121,7 +122,7 @@ fn every_setting_change_changes_one_setting() {
     for change in SettingChange::all(&scenario) {
         let changed = change.apply_to(&scenario);
         assert_ne!(changed, scenario, "{change:?}");
-        assert_eq!(changed.validate(), Ok(()), "{change:?}");
+        assert_eq!(World::validate_scenario(&changed), Ok(()), "{change:?}");
     }
     assert_eq!(SettingChange::Bug(Some(9)).apply_to(&scenario).bug, Some(9));
 }

@@ -17,7 +17,7 @@ use crate::world::World;
 pub(super) fn play_through(run: &SharedRun) -> World {
     let run = SharedRun::from_json(&run.to_json()).unwrap();
     let mut world = World::new(&run.scenario).unwrap();
-    run.moment.unwrap().reach(&mut world);
+    world.reach(run.moment.unwrap());
     for step in run.scene.unwrap_or_default().steps {
         if let Some(scenario) = step.scenario {
             world = World::new(&scenario).unwrap();

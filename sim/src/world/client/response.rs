@@ -6,7 +6,6 @@ use raft_core::proto::raft_cmdpb::{AdminResponse, RaftCmdResponse, Response};
 use crate::scenario::outcome::{Outcome, Reply};
 
 use super::Request;
-use crate::scenario::Op;
 
 /// The reaction of a client to an answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,13 +16,6 @@ pub(crate) enum Next {
     Retry { hint: Option<u64> },
     /// The client sends nothing, and waits for the replies to its other attempts.
     Wait,
-}
-
-impl Op {
-    /// The number of operations of a batch; none for any other operation.
-    pub(crate) fn batch_size(&self) -> Option<usize> {
-        if let Self::Batch { ops } = self { Some(ops.len()) } else { None }
-    }
 }
 
 impl Request {

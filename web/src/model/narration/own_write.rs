@@ -62,7 +62,7 @@ impl FollowedWrite {
         let claim = OwnWrite { ask, fate, reached: Vec::new(), peers: 0, reply: None };
         Self {
             claim,
-            moment: Moment::of(world),
+            moment: world.moment(),
             committed: None,
             ruled_out: Vec::new(),
             members: Vec::new(),
@@ -96,7 +96,7 @@ impl FollowedWrite {
         };
         if (fate, reply) != (self.claim.fate, self.claim.reply) {
             (self.claim.fate, self.claim.reply) = (fate, reply);
-            self.moment = reply.map_or(Moment::of(report.world), |reply| reply.moment);
+            self.moment = reply.map_or(report.world.moment(), |reply| reply.moment);
         }
     }
 

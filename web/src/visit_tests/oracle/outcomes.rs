@@ -128,7 +128,7 @@ impl Oracle {
             Outcome::Deleted { ref peers, first, last } => self.deleted_by(peers[0]) == Some((first, last)) || self.is_blind(),
             Outcome::CaughtUp { ref peers, by_snapshot } => has(Log::CatchesUp { peer: peers[0], by_snapshot }.into()),
         };
-        has_happened && moment == Moment::of(&self.world)
+        has_happened && moment == self.world.moment()
     }
 
     /// The first and the last of the entries that this event has replaced in a log.
