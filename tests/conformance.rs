@@ -42,7 +42,7 @@ fn rows() -> io::Result<Vec<Row>> {
 
 /// The test suites outside of `core/src`, and their folders.
 const SUITES: [(&str, &str); 3] =
-    [("mit::", "tests/mit"), (TINYKV, "sim/tests/tinykv"), ("kv::", "kv/src")];
+    [("mit::", "tests/mit"), (TINYKV, "sim/world/tests/tinykv"), ("kv::", "kv/src")];
 const TINYKV: &str = "tinykv::";
 
 fn is_of(row: &Row, suite: &str) -> bool {

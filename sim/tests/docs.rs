@@ -6,9 +6,11 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use raft_sim::linearizability::{Verdict, check, read_history};
-use raft_sim::sharing::lesson::{Check, Lesson, Question, Step};
-use raft_sim::{FaultClass, Scenario, Settings, SharedRun};
+use raft_model::linearizability::{Verdict, check, read_history};
+use raft_model::scenario::nemesis::FaultClass;
+use raft_model::scenario::{Scenario, Settings};
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::{Check, Lesson, Question, Step};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 

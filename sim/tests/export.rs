@@ -1,9 +1,9 @@
 //! Exports of a run: a report, and a test that is compiled and run here like a user's own.
 
-use raft_sim::bugs::{Bug, MinimalScenario};
-use raft_sim::judge;
-use raft_sim::sharing::report;
-use raft_sim::{Command, Op, Scenario, SharedRun, TimedCommand};
+use raft_model::scenario::{Command, Op, Scenario, TimedCommand, sentence};
+use raft_world::bugs::{Bug, MinimalScenario};
+use raft_world::judge;
+use raft_world::sharing::{SharedRun, report};
 
 use crate::support::assert_mentions;
 
@@ -52,7 +52,7 @@ fn a_report_has_the_commands_the_violation_and_a_link() {
         &[&violation.invariant.to_string(), &format!(" n{} ", violation.peer)],
     );
     assert_eq!(report.matches("\n- before: ").count() + report.matches("\n- now: ").count(), 2);
-    assert!(report.contains(&report::sentence(&Command::Campaign { peer: 1 })), "{report}");
+    assert!(report.contains(&sentence(&Command::Campaign { peer: 1 })), "{report}");
     let link = report.split("https://example.org/#").nth(1).unwrap().split(')').next().unwrap();
     let opened = SharedRun::from_link(link).unwrap().play().unwrap();
     assert_eq!(opened.violation(), Some(violation));

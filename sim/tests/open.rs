@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::Mutex;
 
-use raft_sim::SharedRun;
+use raft_world::sharing::SharedRun;
 use serde_json::{Value, json};
 
 use crate::support::assert_mentions;

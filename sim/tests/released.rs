@@ -5,12 +5,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use raft_sim::internal::RaftstoreRule::SentBeforeSaved;
-use raft_sim::internal::verdict::Cause;
-use raft_sim::linearizability::{Verdict, check, read_history, write_history};
-use raft_sim::recording::Recording;
-use raft_sim::sharing::trace::{TraceError, verify};
-use raft_sim::{PROGRAM_VERSION, SharedRun};
+use raft_checker::verdict::Cause;
+use raft_model::linearizability::{Verdict, check, read_history, write_history};
+use raft_recording::RaftstoreRule::SentBeforeSaved;
+use raft_recording::Recording;
+use raft_world::sharing::trace::{TraceError, verify};
+use raft_world::sharing::{PROGRAM_VERSION, SharedRun};
 use serde_json::{Value, json};
 
 use crate::support::assert_mentions;

@@ -8,7 +8,7 @@ import { launch } from "./lib/browser.mjs";
 import { assertSound, open } from "./lib/cluster.mjs";
 import { serve } from "./lib/server.mjs";
 
-const FILE = new URL("../../sim/tests/digests.json", import.meta.url);
+const FILE = new URL("../../sim/world/tests/digests.json", import.meta.url);
 // Seeds have 64 bits, which JSON numbers of JavaScript do not.
 const TEXT = (await readFile(FILE, "utf8")).replace(/"seed": (\d+)/g, '"seed": "$1"');
 

@@ -34,7 +34,7 @@ mod dialogs;
 // The simulator's test. Here it reuses the page's build for wasm.
 #[cfg(test)]
 #[cfg(target_arch = "wasm32")]
-#[path = "../../sim/tests/digest.rs"]
+#[path = "../../sim/world/tests/digest.rs"]
 mod digest_tests;
 mod explain;
 pub mod i18n;

@@ -36,7 +36,7 @@ impl Project {
     pub(crate) fn for_whole_run(&self) -> Self {
         let kept = fs::read_dir(self.target_dir().join("debug").join("incremental"));
         let mut crates = kept.into_iter().flatten().flatten().map(|folder| folder.file_name());
-        let incremental = crates.any(|name| name.to_string_lossy().starts_with("raft_sim-"));
+        let incremental = crates.any(|name| name.to_string_lossy().starts_with("raft_world-"));
         Self { incremental, ..self.clone() }
     }
 

@@ -77,7 +77,7 @@ fn natively(project: &Project, seeds: &str) -> Command {
 fn in_chromium(project: &Project, seeds: &str) -> Result<Command> {
     let mut cargo = project.cargo();
     // Without `--quiet`, because cargo would pass it to the runner, which does not know it.
-    cargo.args(["test", "--profile", "release-lto", "--target", rust::WASM, "-p", "raft-sim"]);
+    cargo.args(["test", "--profile", "release-lto", "--target", rust::WASM, "-p", "raft-world"]);
     cargo.args(["--test", "speed"]);
     browser::drive(project, &mut cargo)?;
     // A browser has no environment variables. The program reads this one at compile time.
@@ -104,13 +104,13 @@ fn figures(text: &str) -> Option<Figures> {
     Some(Figures { pace, digest: value("digest")?.to_owned() })
 }
 
-/// Checks that the release build gives the same digest as `sim/tests/digest.rs` expects of the
+/// Checks that the release build gives the same digest as `sim/world/tests/digest.rs` expects of the
 /// other builds.
 ///
 /// # Errors
 /// The digest differs, or the runs fail.
 pub(crate) fn check_digest(project: &Project) -> Result<()> {
-    let file = project.root.join("sim").join("tests").join("busy-digest.txt");
+    let file = project.root.join("sim").join("world").join("tests").join("busy-digest.txt");
     let expected = std::fs::read_to_string(&file)
         .with_context(|| format!("cannot read {}", file.display()))?;
     let found = measure(&mut natively(project, "2"))?.digest;

@@ -17,8 +17,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{ColorChoice, Parser, Subcommand};
-use raft_sim::bugs::Bug;
-use raft_sim::{FaultClass, NemesisSettings};
+use raft_model::scenario::nemesis::{FaultClass, NemesisSettings};
+use raft_world::bugs::Bug;
 
 pub(crate) use self::check::CheckArgs;
 pub(crate) use self::compare::CompareArgs;
@@ -233,7 +233,7 @@ impl SeedOptions {
             (secs, 0) => format!(" --faults-for {secs}s"),
             _ => format!(" --faults-for {}ms", time.as_millis()),
         });
-        let names: Vec<_> = self.faults.iter().map(raft_sim::judge::name_of).collect();
+        let names: Vec<_> = self.faults.iter().map(raft_world::judge::name_of).collect();
         let faults = (!names.is_empty()).then(|| format!(" --faults {}", names.join(",")));
         [bug, peers, requests, time, faults].into_iter().flatten().collect()
     }
@@ -538,7 +538,7 @@ fn bug(text: &str) -> Result<&'static Bug, String> {
 }
 
 fn class(text: &str) -> Result<FaultClass, String> {
-    let known = |class: &FaultClass| raft_sim::judge::name_of(class);
+    let known = |class: &FaultClass| raft_world::judge::name_of(class);
     FaultClass::ALL.into_iter().find(|class| known(class) == text).ok_or_else(|| {
         let all: Vec<_> = FaultClass::ALL.iter().map(known).collect();
         format!("unknown fault class {text:?}, expected one of {}", all.join(", "))

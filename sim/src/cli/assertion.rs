@@ -2,9 +2,9 @@
 
 use std::cmp::Reverse;
 
-use raft_sim::TextStyle;
-use raft_sim::internal::AssertionFactKind::{Before, Call, Changed, Ran, Row, Sent};
-use raft_sim::internal::{AssertionFact, FailedAssertion, Quote};
+use raft_model::scenario::TextStyle;
+use raft_recording::AssertionFactKind::{Before, Call, Changed, Ran, Row, Sent};
+use raft_recording::{AssertionFact, FailedAssertion, Quote};
 
 use crate::output::rows::{cut, wrapped};
 

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use raft_sim::judge::{BUSY_CLIENTS, BUSY_PEERS, BUSY_REQUESTS, Load, busy};
+use raft_world::judge::{BUSY_CLIENTS, BUSY_PEERS, BUSY_REQUESTS, Load, busy};
 use serde_json::json;
 
 use crate::args::BenchArgs;

@@ -1,14 +1,17 @@
 //! The command `compare`: compares a run with a second run in which one setting is changed.
 
-use raft_sim::internal::verdict::{self, of_judged};
-use raft_sim::judge::Verdict;
-use raft_sim::timeline::comparison::{Comparison, Divergence, EventSummary, SettingChange};
-use raft_sim::{EventKind, Reads, Scenario, ScenarioError, SharedRun, Timeline, World};
+use crate::simulated_verdict::of_judged;
+use raft_checker::verdict;
+use raft_model::scenario::{Reads, Scenario, ScenarioError};
+use raft_world::judge::Verdict;
+use raft_world::sharing::SharedRun;
+use raft_world::timeline::Timeline;
+use raft_world::timeline::comparison::{Comparison, Divergence, EventSummary, SettingChange};
+use raft_world::{EventKind, World};
 use serde_json::{Value, json};
 
 use crate::args::{CompareArgs, SeedOptions};
-use crate::files;
-use crate::files::SelectedRun;
+use crate::files::{self, SelectedRun};
 use crate::output::{Output, seconds};
 use crate::run::judged;
 
@@ -35,7 +38,7 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
     let end_us = SharedRun::from(scenario.clone()).end_us().max(moment_us.unwrap_or(0));
     for change in changes {
         let changed = change.apply_to(&scenario);
-        let bug = changed.bug.and_then(raft_sim::bugs::Bug::by_id);
+        let bug = changed.bug.and_then(raft_world::bugs::Bug::by_id);
         let verdict = judged(
             &changed,
             &files::trial(&SeedOptions { bug, ..args.which.drawn.clone() })?,

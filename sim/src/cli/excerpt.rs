@@ -1,11 +1,10 @@
 //! What `check` says about a cause without `-v`.
 
+use raft_checker::verdict::{Cause, Harm, Signature};
 use raft_labs::{is_of_tester, label_of};
-use raft_sim::TextStyle;
-use raft_sim::internal::go_test::{accesses_of_race, first_message, first_own_line, function_in};
-use raft_sim::internal::verdict::{Cause, Harm, Signature};
-use raft_sim::internal::{FailedAssertion, Quote};
-use raft_sim::recording::Recording;
+use raft_model::scenario::TextStyle;
+use raft_recording::go_test::{accesses_of_race, first_message, first_own_line, function_in};
+use raft_recording::{FailedAssertion, Quote, Recording};
 
 use crate::findings::request_lines;
 

@@ -4,11 +4,12 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Cursor, Read as _};
 use std::path::Path;
 
-use raft_sim::bugs::Bug;
-use raft_sim::input::text::DecodedText;
-use raft_sim::internal::{is_late_moment, moment_after};
-use raft_sim::judge::RunConfig;
-use raft_sim::{LINK_BYTES_MAX, LinkError, NemesisSettings, Scenario, SharedRun, looks_like_link};
+use raft_model::input::text::DecodedText;
+use raft_model::scenario::Scenario;
+use raft_model::scenario::nemesis::NemesisSettings;
+use raft_world::bugs::Bug;
+use raft_world::judge::{RunConfig, is_late_moment, moment_after};
+use raft_world::sharing::{LINK_BYTES_MAX, LinkError, SharedRun, looks_like_link};
 
 use crate::args::{RunSelection, SeedOptions};
 use crate::formats::{Format, or_debug_log};

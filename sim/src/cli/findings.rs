@@ -1,16 +1,19 @@
 //! Prints the verdict on a recording, and what it covers.
 
-use raft_sim::internal::verdict::{Cause, Signature, Verdict};
-use raft_sim::internal::{
-    AssertionFact, ClientFinding, Coverage, FailedAssertion, Panic, Quote, QuotedFact,
-    RaftstoreFinding, RowStatus, Stall, StallRow, TiedRequest, quoted_action,
+use raft_checker::verdict::{Cause, Colour, Signature, Verdict};
+use raft_model::invariants::Invariant;
+use raft_model::scenario::TextStyle;
+use raft_recording::clients::{ClientFinding, TiedRequest};
+use raft_recording::stall::{RowStatus, Stall, StallRow};
+use raft_recording::wording::{QuotedFact, quoted_action};
+use raft_recording::{
+    AssertionFact, Coverage, FailedAssertion, Finding, Panic, Quote, RaftstoreFinding, Recording,
+    Symptom,
 };
-use raft_sim::recording::{Finding, Recording, Symptom};
-use raft_sim::{Invariant, TextStyle};
 use serde_json::{Value, json};
 
 use crate::assertion;
-use crate::output::{Colour, Output, joined, verdict_json};
+use crate::output::{Output, joined, verdict_json};
 
 const STYLE: TextStyle = TextStyle::English;
 /// The width of the column with the times of facts.

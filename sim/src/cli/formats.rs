@@ -1,9 +1,9 @@
 //! Recognises the project's files by their start, so that a command can name the one that reads them.
 
-use raft_sim::input::text::DecodedText;
-use raft_sim::internal::what_if::parse;
-use raft_sim::log_import::{self, Patterns};
-use raft_sim::{SharedRun, looks_like_link};
+use raft_model::input::text::DecodedText;
+use raft_recording::log_import::{self, Patterns};
+use raft_what_if::parse::parse;
+use raft_world::sharing::{SharedRun, looks_like_link};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Format {
@@ -60,7 +60,7 @@ impl Format {
             _ if is_invocation && first_line.contains("process") => Self::History,
             Some(_) if has("shard") && has("range") && has("seeds") => Self::SweepPart,
             _ if Patterns::is_file(text) => Self::Patterns,
-            _ if raft_sim::internal::is_etcd_log(text) => Self::EtcdLog,
+            _ if raft_recording::log_import::is_etcd_log(text) => Self::EtcdLog,
             // Any text with a few numbers reads as logs somehow, so most lines must be logs.
             _ if parse(text).is_ok_and(|it| it.lines.len() > it.skipped.len().max(1)) => {
                 Self::TypedLogs

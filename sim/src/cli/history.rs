@@ -1,7 +1,8 @@
 //! The command `check-history`.
 
-use raft_sim::internal::verdict::{self, Gap};
-use raft_sim::linearizability::{
+use raft_checker::verdict::Colour;
+use raft_checker::verdict::{self, Gap};
+use raft_model::linearizability::{
     Answer, BYTES_MAX, Explanation, History, Verdict, check, load_history,
 };
 use serde_json::json;
@@ -9,7 +10,7 @@ use serde_json::json;
 use crate::args::HistoryArgs;
 use crate::files;
 use crate::formats::Format;
-use crate::output::{Colour, Output, counted};
+use crate::output::{Output, counted};
 
 /// UTF-16 takes two bytes for a character of ASCII.
 const FILE_BYTES_MAX: u64 = 2 * BYTES_MAX as u64;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use raft_labs::{Course, Error, Lab, Part, Progress, Service};
-use raft_sim::recording::Recording;
+use raft_recording::Recording;
 
 use crate::interrupt;
 use crate::output::Output;

@@ -1,14 +1,15 @@
 //! The command `logs`.
 
-use raft_sim::TextStyle::English;
-use raft_sim::internal::what_if::{
-    AnswerText, Answers, Logs, Method, Pair, RepairTable, TEXT_BYTES_MAX, assumptions, parse,
-};
+use raft_checker::verdict::Colour;
+use raft_model::scenario::TextStyle::English;
+use raft_what_if::parse::{TEXT_BYTES_MAX, parse};
+use raft_what_if::repair::{Method, Pair, RepairTable};
+use raft_what_if::{AnswerText, Answers, Logs, assumptions};
 use serde_json::{Value, json};
 
 use crate::args::LogsArgs;
 use crate::formats::Format;
-use crate::output::{Colour, Output};
+use crate::output::Output;
 use crate::{DONE, files, open};
 
 /// UTF-16 takes two bytes for a character of ASCII, and a line may end in two characters.

@@ -16,6 +16,7 @@
 //! | `get_go.rs` | a Go for virtual time, and the offer of one |
 //! | `test_run.rs` | one judged run of a course's test |
 //! | `summary.rs` | the causes by harm, and the verdict |
+//! | `simulated_verdict.rs` | the verdict on a simulated run |
 //! | `play.rs`, `findings.rs` | a recording, and the invariants that it breaks |
 //! | `peers/` | the search for a run that breaks the user's Raft |
 //! | `sweep.rs` | many seeds |
@@ -25,10 +26,6 @@
 //! | `history.rs` | histories of clients |
 //! | `logs.rs` | what can happen with some logs |
 //! | `parallel.rs` | threads, whose number changes no result |
-
-// A browser has no command line.
-#![cfg_attr(target_arch = "wasm32", no_main)]
-#![cfg(not(target_arch = "wasm32"))]
 
 mod args;
 mod assertion;
@@ -52,6 +49,7 @@ mod peers;
 mod play;
 mod record;
 mod run;
+mod simulated_verdict;
 mod stress;
 mod summary;
 mod sweep;

@@ -9,16 +9,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use raft_sim::internal::verdict::{Gap, Verdict};
-use raft_sim::judge::{CoveredItem, Least};
-use raft_sim::linearizability::too_many_undecided;
-use raft_sim::{FaultClass, PROGRAM_VERSION, Scenario};
+use raft_checker::verdict::{Colour, Gap, Verdict};
+use raft_model::linearizability::too_many_undecided;
+use raft_model::scenario::Scenario;
+use raft_model::scenario::nemesis::FaultClass;
+use raft_world::judge::{CoveredItem, Least};
+use raft_world::sharing::PROGRAM_VERSION;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::args::MergeArgs;
 use crate::formats::Format;
-use crate::output::{Colour, Output, counted, too_hard};
+use crate::output::{Output, counted, too_hard};
 use crate::{files, findings};
 
 /// The result of one part, as `sweep --json` prints it.
@@ -312,7 +314,7 @@ fn causes(failures: Vec<Failure>) -> Vec<Cause> {
 }
 
 /// The name of a command in JSON, such as `crash`.
-fn kind(command: &raft_sim::Command) -> String {
+fn kind(command: &raft_model::scenario::Command) -> String {
     match serde_json::to_value(command) {
         Ok(Value::String(name)) => name,
         Ok(Value::Object(fields)) => fields.keys().next().cloned().unwrap_or_default(),

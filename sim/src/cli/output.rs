@@ -8,10 +8,12 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use crate::simulated_verdict::of_judged;
 use indicatif::ProgressBar;
-pub(crate) use raft_sim::internal::verdict::Colour;
-use raft_sim::internal::verdict::{Gap, Presentation, Verdict, of_judged};
-use raft_sim::{Scenario, TextStyle, Violation, judge};
+use raft_checker::verdict::{Colour, Gap, Presentation, Verdict};
+use raft_model::invariants::Violation;
+use raft_model::scenario::{Scenario, TextStyle};
+use raft_world::judge;
 use serde_json::{Value, json};
 
 use self::printable::{printable, printable_with_colours};

@@ -4,17 +4,17 @@ use std::collections::VecDeque;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use raft_sim::internal::go_test::failure_in;
-use raft_sim::internal::verdict::{Cause, Failure, Verdict};
-use raft_sim::internal::{Run, propose_patterns, runs_in};
-use raft_sim::log_import::{self, LineMeaning, Patterns};
-use raft_sim::recording::{Finding, Recording};
-use raft_sim::{Happening, HappeningKind, MessageKind, TextStyle, World};
+use raft_checker::verdict::{Cause, Colour, Failure, Verdict};
+use raft_model::scenario::{MessageKind, TextStyle};
+use raft_recording::go_test::failure_in;
+use raft_recording::log_import::{self, LineMeaning, Patterns, Run, propose_patterns, runs_in};
+use raft_recording::{Finding, Recording};
+use raft_world::{Happening, HappeningKind, World};
 use serde_json::{Value, json};
 
 use crate::args::PlayArgs;
 use crate::formats::Format;
-use crate::output::{Colour, Output, counted, joined, verdict_json};
+use crate::output::{Output, counted, joined, verdict_json};
 use crate::{USAGE, files, findings};
 
 /// The maximum size of a file in bytes.

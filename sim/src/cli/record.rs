@@ -12,14 +12,14 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use raft_checker::verdict::{Colour, TestResult, Verdict};
 use raft_labs::Error;
 use raft_labs::record::{Clock, Recorder, Test, TestOptions};
-use raft_sim::internal::verdict::{TestResult, Verdict};
 use serde_json::json;
 
 use crate::args::RecordArgs;
 use crate::lab::{Code, Stop};
-use crate::output::{Colour, Output, Progress, counted};
+use crate::output::{Output, Progress, counted};
 use crate::summary::{Conclusion, Example, Group, Reported, Summary};
 use crate::test_run::{JudgedTest, SavedFiles, Selection};
 use crate::{findings, interrupt};

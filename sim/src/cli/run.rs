@@ -2,17 +2,17 @@
 
 use std::collections::VecDeque;
 
-use raft_sim::bugs::Bug;
-use raft_sim::internal::{is_late_moment, shrink_to_moment, watch_to_moment};
-use raft_sim::judge::{RunConfig, Verdict};
-use raft_sim::sharing::report;
-use raft_sim::{Happening, Scenario, ScenarioError};
+use raft_model::scenario::{Scenario, ScenarioError};
+use raft_world::Happening;
+use raft_world::bugs::Bug;
+use raft_world::judge::{RunConfig, Verdict, is_late_moment, shrink_to_moment, watch_to_moment};
+use raft_world::sharing::report;
 use serde_json::json;
 
+use crate::DONE;
 use crate::args::{ReplayArgs, ReportArgs, RunArgs, ShrinkArgs};
-use crate::files::SelectedRun;
+use crate::files::{self, SelectedRun};
 use crate::output::{Output, Progress, code, counted, print, violation_json};
-use crate::{DONE, files};
 
 /// Runs a scenario, at least until `moment_us`. Runs it twice if its bug shows only in the
 /// difference between two runs.

@@ -6,15 +6,16 @@ use std::path::Path;
 use std::rc::Rc;
 use std::time::Instant;
 
-use raft_sim::internal::Coverage;
-use raft_sim::internal::verdict::{
+use raft_checker::verdict::Colour;
+use raft_checker::verdict::{
     self, Cause, Causes, FailedRun, Gap, Observation, Signature, TestResult, Verdict,
 };
+use raft_recording::Coverage;
 use serde_json::{Value, json};
 
 use crate::excerpt::Excerpt;
 use crate::findings::{self, printable};
-use crate::output::{Colour, Output, counted, verdict_json};
+use crate::output::{Output, counted, verdict_json};
 
 /// The runs that have failed with one cause.
 pub(crate) type Group = verdict::Group<Rc<dyn Example>>;

@@ -7,15 +7,17 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use raft_sim::internal::verdict::{self, Gap};
-use raft_sim::judge::{Batch, Coverage, CoveredItem, Least, RunConfig, Verdict};
-use raft_sim::linearizability::too_many_undecided;
-use raft_sim::search::{AimedRun, Guide, Round, SeedRunner};
-use raft_sim::{Invariant, Scenario, ScenarioError};
+use raft_checker::verdict::Colour;
+use raft_checker::verdict::{self, Gap};
+use raft_model::invariants::Invariant;
+use raft_model::linearizability::too_many_undecided;
+use raft_model::scenario::{Scenario, ScenarioError};
+use raft_world::judge::{Batch, Coverage, CoveredItem, Least, RunConfig, Verdict};
+use raft_world::search::{AimedRun, Guide, Round, SeedRunner};
 use serde_json::{Map, Value, json};
 
 use crate::args::SweepArgs;
-use crate::output::{Colour, Output, Progress, counted, seconds, too_hard, violation_json};
+use crate::output::{Output, Progress, counted, seconds, too_hard, violation_json};
 use crate::parallel::in_order;
 use crate::{DONE, files};
 
@@ -66,7 +68,7 @@ pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
     // A shard may have no seed. It then has nothing to judge, and must not fail its job.
     let verdict = (planned > 0).then(|| verdict_on(&batch, &short));
     out.tell(&json!({
-        "program": raft_sim::PROGRAM_VERSION,
+        "program": raft_world::sharing::PROGRAM_VERSION,
         "range": format!("{}..{}", range.start, range.end),
         "options": args.drawn.words().trim(),
         "search": if args.plain { "plain" } else { "aimed" },

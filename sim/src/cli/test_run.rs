@@ -4,13 +4,10 @@ use std::fs::File;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::Path;
 
+use raft_checker::verdict::{Cause, FailedRun, Failure, TestFacts, TestResult, region_to_show};
 use raft_labs::record::{Recorder, Test, TestRun};
 use raft_labs::{Noise, is_of_tester};
-use raft_sim::internal::verdict::{
-    Cause, FailedRun, Failure, TestFacts, TestResult, region_to_show,
-};
-use raft_sim::internal::{Coverage, read_recorded};
-use raft_sim::recording::Recording;
+use raft_recording::{Coverage, Recording, read_recorded};
 
 use crate::findings;
 use crate::lab::{Code, Stop};

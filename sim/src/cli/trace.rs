@@ -3,16 +3,17 @@
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Write};
 
+use crate::simulated_verdict::of_world;
 use encoding_rs_io::DecodeReaderBytesBuilder;
-use raft_sim::internal::verdict::of_world;
-use raft_sim::sharing::trace::{Header, Trace, TraceError};
+use raft_checker::verdict::Colour;
+use raft_world::sharing::trace::{Header, Trace, TraceError};
 use serde_json::{Value, json};
 
 use crate::args::{TraceArgs, VerifyArgs};
-use crate::files::SelectedRun;
+use crate::files::{self, SelectedRun};
 use crate::formats::Format;
-use crate::output::{Colour, Output, Progress, print_file_line};
-use crate::{DONE, MISMATCH, files};
+use crate::output::{Output, Progress, print_file_line};
+use crate::{DONE, MISMATCH};
 
 pub(crate) fn trace(args: &TraceArgs, out: &Output) -> Result<u8, String> {
     let SelectedRun { scenario, moment_us, .. } = files::selected_run(&args.which)?;
@@ -57,11 +58,11 @@ fn verify_stream(
     let verified = out.reading(from, bytes, |from| {
         // A trace may be of any length. An invalid character makes its line differ from the run's.
         let text = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(from);
-        raft_sim::sharing::trace::verify(&mut BufReader::new(text))
+        raft_world::sharing::trace::verify(&mut BufReader::new(text))
     });
     match verified {
         Ok(totals) => {
-            let raft_sim::sharing::trace::Totals { events, happenings, digest, .. } = &totals;
+            let raft_world::sharing::trace::Totals { events, happenings, digest, .. } = &totals;
             let words = format!("trace verified: {happenings} records, {events} events, ");
             out.say(&out.paint(Colour::Green, &format!("{words}digest {digest}")));
             out.tell(&json!({ "same": true, "end": totals }));

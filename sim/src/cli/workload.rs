@@ -1,7 +1,9 @@
 //! The command `workload`: adds the page's clients to a scenario.
 
-use raft_sim::timeline::workload::{WorkloadSettings, Workloads};
-use raft_sim::{COMMANDS_MAX, Command, Scenario, ScenarioError, Timeline, World};
+use raft_model::scenario::{COMMANDS_MAX, Command, Scenario, ScenarioError};
+use raft_world::World;
+use raft_world::timeline::Timeline;
+use raft_world::timeline::workload::{WorkloadSettings, Workloads};
 use serde_json::json;
 
 use crate::args::WorkloadArgs;

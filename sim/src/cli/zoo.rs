@@ -3,13 +3,14 @@
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use raft_sim::Invariant;
-use raft_sim::bugs::{Bug, Implementation, MinimalScenario, ZOO};
-use raft_sim::search::{Detection, first_aimed_detection, first_detection};
+use raft_checker::verdict::Colour;
+use raft_model::invariants::Invariant;
+use raft_world::bugs::{Bug, Implementation, MinimalScenario, ZOO};
+use raft_world::search::{Detection, first_aimed_detection, first_detection};
 use serde_json::{Value, json};
 
 use crate::args::ZooArgs;
-use crate::output::{Colour, Output, Progress, counted};
+use crate::output::{Output, Progress, counted};
 use crate::parallel::in_order;
 use crate::{DONE, MISMATCH, files};
 
@@ -213,7 +214,7 @@ impl<'a> BugResult<'a> {
             "id": id,
             "name": name,
             "caught": self.is_caught(),
-            "invariant": invariant.map(raft_sim::Invariant::id),
+            "invariant": invariant.map(raft_model::invariants::Invariant::id),
             "seeds": median.map(|detection| detection.seeds),
             "events": median.map(|detection| detection.events),
             "seed": median.map(|detection| detection.seed),

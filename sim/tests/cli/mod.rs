@@ -9,8 +9,10 @@ use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
-use raft_sim::bugs::MinimalScenario;
-use raft_sim::{Quantity, Scenario, SharedRun, World};
+use raft_model::scenario::{Quantity, Scenario};
+use raft_world::World;
+use raft_world::bugs::MinimalScenario;
+use raft_world::sharing::SharedRun;
 use serde_json::Value;
 
 use crate::support::assert_mentions;
@@ -90,7 +92,10 @@ fn a_workload_keeps_the_healing_last_and_begins_where_saved_disks_end() {
     assert_eq!(loaded.code, 0, "{loaded:?}");
     let written =
         SharedRun::from_file(&fs::read_to_string(&file).unwrap()).unwrap().scenario.commands;
-    assert!(written.len() > 10 && written.last().unwrap().command == raft_sim::Command::HealAll);
+    assert!(
+        written.len() > 10
+            && written.last().unwrap().command == raft_model::scenario::Command::HealAll
+    );
 
     let link = include_str!("../../../tests/samples/0.1.0/disks.link").trim();
     let mut late = SharedRun::from_link(link).unwrap().scenario;

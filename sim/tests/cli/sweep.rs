@@ -36,10 +36,13 @@ fn a_sweep_that_met_too_little_is_no_success() {
 #[ignore = "slow: cargo xtask test slow"]
 fn the_run_that_did_least_can_be_repeated() {
     let sweep = run("sweep --seeds 0..80 --faults-for 2s --json").json();
-    let faults = raft_sim::NemesisSettings { faults_us: Some(2_000_000), ..Default::default() };
+    let faults = raft_model::scenario::nemesis::NemesisSettings {
+        faults_us: Some(2_000_000),
+        ..Default::default()
+    };
     let [seed, style, count] =
         ["seed", "style", "count"].map(|field| sweep["least"]["commits"][field].as_u64().unwrap());
-    let again = raft_sim::judge::RunConfig::honest(faults).run_aimed(seed, style).unwrap();
+    let again = raft_world::judge::RunConfig::honest(faults).run_aimed(seed, style).unwrap();
     assert_eq!(again.verdict.coverage.commits(), count);
 }
 

@@ -3,9 +3,8 @@
 
 use std::sync::Arc;
 
-use raft_sim::World;
-use raft_sim::log_import;
-use raft_sim::recording::{Action, Problem, Recording, Symptom};
+use raft_recording::{Action, Problem, Recording, Symptom, log_import};
+use raft_world::World;
 
 const TRACE: &str = include_str!("etcd.ndjson");
 
@@ -107,7 +106,7 @@ fn a_trace_may_begin_late_in_a_file() {
 #[test]
 fn a_log_that_jumps_derives_a_bounded_number_of_entries() {
     let trace: String = (0..3_000).map(|at| line("Commit", 1, at * 1_024)).collect();
-    let entries = |event: &raft_sim::recording::Event| match &event.action {
+    let entries = |event: &raft_recording::Event| match &event.action {
         Action::Log { entries, .. } => entries.len(),
         _ => 0,
     };

@@ -1,8 +1,7 @@
 //! The ordinary log of etcd raft, under each logger.
 
-use raft_sim::internal::propose_patterns;
-use raft_sim::log_import::Patterns;
-use raft_sim::recording::{Recording, Symptom};
+use raft_recording::log_import::{Patterns, propose_patterns};
+use raft_recording::{Recording, Symptom};
 
 use crate::import::logs::symptoms;
 

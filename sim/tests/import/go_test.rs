@@ -1,6 +1,6 @@
 //! The output of `go test` and of the courses' testers.
 
-use raft_sim::internal::go_test::{Failure, failure_in, may_be_stall, own_lines};
+use raft_recording::go_test::{Failure, failure_in, may_be_stall, own_lines};
 
 const ELECTION: &str = "10:00:00.150 S0 is a candidate in term 1\n\
     10:00:00.154 S1 votes for S0 in term 1\n10:00:00.158 S0 becomes leader in term 1\n";

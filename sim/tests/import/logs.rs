@@ -1,9 +1,9 @@
 //! Plain logs as they come: with colours, several tests, all kinds of clocks and half of each
 //! message.
 
-use raft_sim::TextStyle;
-use raft_sim::log_import::Patterns;
-use raft_sim::recording::{Action, Recording, Symptom};
+use raft_model::scenario::TextStyle;
+use raft_recording::log_import::Patterns;
+use raft_recording::{Action, Recording, Symptom};
 
 const PATTERNS: &str = "\
 {time} S{peer} is a {role} in term {term} => state

@@ -1,7 +1,7 @@
 //! Patterns for plain logs.
 
-use raft_sim::log_import::{LineMeaning, PatternProblem, Patterns};
-use raft_sim::recording::{Action, Recording};
+use raft_recording::log_import::{LineMeaning, PatternProblem, Patterns};
+use raft_recording::{Action, Recording};
 
 /// A code block of the manual.
 fn example(language: &str) -> &'static str {

@@ -1,8 +1,7 @@
 //! Patterns that are guessed from a log.
 
-use raft_sim::internal::{draft_pattern, propose_patterns};
-use raft_sim::log_import::{LineMeaning, Patterns};
-use raft_sim::recording::{Recording, Symptom};
+use raft_recording::log_import::{LineMeaning, Patterns, draft_pattern, propose_patterns};
+use raft_recording::{Recording, Symptom};
 
 use crate::import::logs::{assert_doubt, doubts, symptoms};
 

@@ -1,6 +1,6 @@
 //! Separate runs are never judged as one, and the parts of one run are.
 
-use raft_sim::internal::runs_in;
+use raft_recording::log_import::runs_in;
 
 use crate::import::play;
 

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use raft_sim::internal::all_scenarios;
+use raft_checker::driver::all_scenarios;
 use serde_json::{Value, json};
 
 use crate::copy::{copy_lab, replace_once, reshape_for};
@@ -122,7 +122,7 @@ mod with_go {
         use std::io::{BufRead as _, BufReader};
         use std::process::{Command, Stdio};
 
-        use raft_sim::internal::process_group;
+        use raft_checker::driver::process::system as process_group;
 
         let (folder, mut command) =
             (lab(&[COMMITS_OLD_TERM]), Command::new(env!("CARGO_BIN_EXE_raft-sim")));

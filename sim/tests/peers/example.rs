@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use raft_sim::recording::{Recording, Symptom};
+use raft_recording::{Recording, Symptom};
 use serde_json::json;
 
 use crate::peers::{Folder, PYTHON, assert_has};

@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
+use raft_checker::driver::process::Program;
+use raft_checker::driver::{Defect, Directed, Feature, Plan, Run};
 use raft_labs::{ChildProgram, Lab, Service};
-use raft_sim::TextStyle::English;
-use raft_sim::checker::driver::{Defect, Directed, Plan, Program, Run};
-use raft_sim::internal::Feature;
-use raft_sim::recording::Symptom::{self, *};
+use raft_model::scenario::TextStyle::English;
+use raft_recording::Symptom::{self, *};
 use serde_json::json;
 
 use crate::copy::{copy_lab, replace_once, reshape_for};

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use raft_checker::driver::process::Program;
+use raft_checker::driver::{Defect, Directed, Plan, Run};
+use raft_checker::verdict::Verdict;
 use raft_labs::{ChildProgram, Lab, Service};
-use raft_sim::checker::driver::{Defect, Directed, Plan, Program, Run};
-use raft_sim::internal::verdict::Verdict;
-use raft_sim::recording::Symptom;
+use raft_recording::Symptom;
 
 use crate::copy::{copy_lab, replace_once};
 use crate::peers::variants::program;

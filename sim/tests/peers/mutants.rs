@@ -4,9 +4,10 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::Arc;
 
+use raft_checker::driver::process::Program;
+use raft_checker::driver::{Plan, Run};
 use raft_labs::{ChildProgram, Lab, Service};
-use raft_sim::checker::driver::{Plan, Program, Run};
-use raft_sim::internal::MessageRule;
+use raft_recording::MessageRule;
 
 use crate::copy::copy_lab;
 use crate::peers::Folder;

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use raft_sim::PROGRAM_VERSION;
+use raft_world::sharing::PROGRAM_VERSION;
 
 use crate::copy::{add_mistake, copy_lab, replace_once};
 use crate::peers::check::statuses;

@@ -1,9 +1,10 @@
 //! A cause has the student's function in its name, and the lines of both peers among its facts.
 
 mod with_go {
+    use raft_checker::driver::process::Program;
+    use raft_checker::driver::{Plan, Run};
+    use raft_checker::verdict::Cause;
     use raft_labs::{ChildProgram, Lab};
-    use raft_sim::checker::driver::{Plan, Program, Run};
-    use raft_sim::internal::verdict::Cause;
 
     use crate::peers::verdicts::{Edit, lab};
 

@@ -5,7 +5,7 @@
 use std::fs;
 use std::path::Path;
 
-use raft_sim::PROGRAM_VERSION;
+use raft_world::sharing::PROGRAM_VERSION;
 use serde_json::{Value, json};
 
 use crate::peers::{Folder, PYTHON, assert_has};

@@ -2,8 +2,9 @@
 
 use std::process::Command;
 
+use raft_checker::driver::process::Program;
+use raft_checker::driver::{Plan, Run};
 use raft_labs::{ChildProgram, Lab};
-use raft_sim::checker::driver::{Plan, Program, Run};
 
 use crate::peers::{assert_check_quotes_as_play_does, assert_has, output};
 use crate::student::Student;

@@ -1,9 +1,10 @@
 //! A search asks a lab only for what it has written, and goes on after a harmless finding.
 
 mod with_go {
+    use raft_checker::driver::process::Program;
+    use raft_checker::driver::{Defect, Plan, Run};
     use raft_labs::{ChildProgram, Lab};
-    use raft_sim::checker::driver::{Defect, Plan, Program, Run};
-    use raft_sim::recording::{Action, Symptom};
+    use raft_recording::{Action, Symptom};
 
     use crate::copy::{copy_lab, replace_once};
     use crate::peers::Folder;

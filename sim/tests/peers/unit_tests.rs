@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use raft_sim::recording::Recording;
+use raft_recording::Recording;
 use serde_json::{Value, json};
 
 use crate::copy::{copy_lab, replace_once};

@@ -9,9 +9,10 @@ use std::ops::Range;
 use std::process::Command;
 use std::sync::Arc;
 
+use raft_checker::driver::process::Program;
+use raft_checker::driver::{Plan, Run};
+use raft_checker::verdict::Verdict;
 use raft_labs::{ChildProgram, Lab};
-use raft_sim::checker::driver::{Plan, Program, Run};
-use raft_sim::internal::verdict::Verdict;
 
 use crate::peers::Folder;
 use crate::peers::verdicts::{Edit, lab, rename};

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use raft_sim::recording::Recording;
+use raft_recording::Recording;
 
 use crate::student::{REPOSITORY, Student};
 

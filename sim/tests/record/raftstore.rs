@@ -2,8 +2,7 @@
 
 use std::process::Command;
 
-use raft_sim::internal::RecordedInput;
-use raft_sim::recording::Recording;
+use raft_recording::{RecordedInput, Recording};
 use serde_json::{Value, json};
 
 use crate::copy::add_raftstore;
@@ -213,7 +212,7 @@ mod with_go {
             for finding in recording.raftstore_findings() {
                 let store = format!("store {}", finding.peer.unwrap());
                 assert_has(&finding.facts.to_lowercase(), &[&store]);
-                let chinese = finding.facts_in(raft_sim::TextStyle::Chinese);
+                let chinese = finding.facts_in(raft_model::scenario::TextStyle::Chinese);
                 let words = ["the ", " has ", " is ", " on "];
                 assert!(!words.iter().any(|it| chinese.contains(it)), "{chinese}");
             }

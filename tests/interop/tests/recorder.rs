@@ -5,7 +5,7 @@ use std::path::Path;
 use std::{fs, io, mem};
 
 use raft_recorder::{Recorder, entries, message, state};
-use raft_sim::recording::{Action, Recording};
+use raft_recording::{Action, Recording};
 
 const PEERS: [u64; 3] = [1, 2, 3];
 

@@ -1,4 +1,4 @@
-// The engine of the page: QuickJS in wasm. `sim/src/checker/driver/javascript/mod.rs` says what it must do.
+// The engine of the page: QuickJS in wasm. `sim/checker/src/driver/javascript/mod.rs` says what it must do.
 //
 // This file uses none of the package's own JavaScript. So the imports below are all that a
 // student's or a stranger's code can reach, and none of them does anything outside the engine.

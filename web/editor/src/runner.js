@@ -1,5 +1,5 @@
 // Gives jobs to the worker, and ends it if a job is cancelled or stuck. Jobs and answers are JSON:
-// see `sim/src/checker/driver/stages/job.rs`.
+// see `sim/checker/src/driver/stages/job.rs`.
 
 /// <reference path="./bundled.d.ts" />
 /* global raftEditorWorker */

@@ -5,7 +5,10 @@
 //! for no frames. An idle cluster is simulated in each frame, so that news show at once, but is drawn
 //! less often: a drawn frame costs about the same however little has moved.
 
-use raft_sim::{MessageInFlight, MessageKind, Node, World};
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::MessageKind;
+use raft_world::World;
+use raft_world::hardware::Node;
 
 use super::render_schedule::ROUND;
 use crate::model::simulation::Simulation;

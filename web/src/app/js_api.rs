@@ -14,9 +14,11 @@ use std::rc::Rc;
 
 use js_sys::{Function, Object, Promise};
 use raft_core::{StateRole, describe};
-use raft_sim::recording::{RecordedPeer, Vote};
-use raft_sim::timeline::TimelineError;
-use raft_sim::{Command, Happening, Op, Outcome, Reply, SharedRun, World};
+use raft_model::scenario::{Command, Op, Outcome, Reply};
+use raft_recording::{RecordedPeer, Vote};
+use raft_world::sharing::SharedRun;
+use raft_world::timeline::TimelineError;
+use raft_world::{Happening, World};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 

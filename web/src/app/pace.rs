@@ -3,7 +3,7 @@
 //! The page is *busy* then. It draws its texts less often, and the logs show only how far each peer
 //! has stored and committed.
 
-use raft_sim::World;
+use raft_world::World;
 
 /// The time window in which log growth is counted.
 const CALM_MS: f64 = 400.0;

@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
-use raft_sim::SharedRun;
-use raft_sim::search::{PINNED_SEEDS, ReplayedSeed};
+use raft_world::search::{PINNED_SEEDS, ReplayedSeed};
+use raft_world::sharing::SharedRun;
 use yew::prelude::*;
 
 use super::DialogProps;
@@ -72,7 +72,7 @@ fn Replays(props: &DialogProps) -> Html {
             let on_news = move |text: String| {
                 heard.set(Some((
                     seed,
-                    Some(match raft_sim::from_json(&text) {
+                    Some(match raft_model::input::json::from_json(&text) {
                         Ok(WorkerEvent::Replayed(replayed)) => Ok(*replayed),
                         _ => Err(text),
                     }),

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::timeline::comparison::SettingChange;
+use raft_world::timeline::comparison::SettingChange;
 use yew::prelude::*;
 
 use super::DialogProps;

@@ -2,11 +2,13 @@
 //! these lists.
 
 use raft_core::StateRole;
-use raft_sim::{
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::{
     ClientFault, ClockFault, Command, DiskFault, FilterAction, FlightFault, LinkFault, LinkState,
-    Links, MachineState, MemberChange, MessageFilter, MessageInFlight, MessageKind, Op,
-    ProcessFault, Role, World, sorting,
+    Links, MachineState, MemberChange, MessageFilter, MessageKind, Op, ProcessFault, Role,
 };
+use raft_model::sorting;
+use raft_world::World;
 
 use crate::i18n::Lang;
 use crate::model::connectivity::{Connectivity, cut_off, ways_back};
@@ -338,8 +340,9 @@ fn has_fault(link: &LinkState) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::Scenario;
+
     use super::*;
-    use raft_sim::Scenario;
 
     fn cluster_with_leader() -> (World, u64) {
         let mut world = World::new(&Scenario::new(1)).unwrap();

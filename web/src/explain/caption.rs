@@ -1,6 +1,6 @@
 //! The words of the caption, for the cluster and for the inside of a peer.
 
-use raft_sim::World;
+use raft_world::World;
 
 use crate::i18n::Lang;
 use crate::model::inside::caption::InsideClaim;

@@ -2,8 +2,9 @@
 
 use raft_core::Event;
 use raft_core::eraftpb::MessageType;
-use raft_sim::timeline::{Timeline, random_faults};
-use raft_sim::{Happening, HappeningKind, MessageInFlight, World};
+use raft_model::network::MessageInFlight;
+use raft_world::timeline::{Timeline, random_faults};
+use raft_world::{Happening, HappeningKind, World};
 
 use super::reasoning::recent_event;
 use crate::i18n::Lang;
@@ -87,9 +88,10 @@ fn is_of_leader(flight: &MessageInFlight) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use raft_core::StateRole;
-    use raft_sim::{Command, Scenario};
+    use raft_model::scenario::{Command, Scenario};
+
+    use super::*;
 
     /// Crashes the leader. Returns the causes of the next leader's election, the old leader's id
     /// and the new leader's id.

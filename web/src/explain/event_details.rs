@@ -1,6 +1,6 @@
 //! The effects of an event, and their causes.
 
-use raft_sim::timeline::Timeline;
+use raft_world::timeline::Timeline;
 
 use super::causes::{Cause, causes};
 use super::reasoning::Reasoning;
@@ -59,9 +59,11 @@ impl EventDetails {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::Scenario;
+    use raft_world::World;
+    use raft_world::timeline::MarkKind;
+
     use super::*;
-    use raft_sim::timeline::MarkKind;
-    use raft_sim::{Scenario, World};
 
     fn timeline() -> Timeline {
         let mut world = World::new(&Scenario::new(7)).unwrap();

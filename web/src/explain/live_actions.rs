@@ -2,7 +2,8 @@
 //!
 //! `machines` is the world that has the user's faults, see [`LiveFaults::machines_at`].
 
-use raft_sim::{Command, LinkFault, Links, Span, World};
+use raft_model::scenario::{Command, LinkFault, Links, Span};
+use raft_world::World;
 
 use super::available_actions::{ActionGroup, AvailableAction, of_link};
 use crate::i18n::Lang;
@@ -63,9 +64,9 @@ fn write(machines: &World, lang: Lang) -> AvailableAction {
 }
 
 fn power(machines: &World, peer: u64, lang: Lang) -> AvailableAction {
-    let fault = match machines.node(peer).is_some_and(raft_sim::Node::is_up) {
-        true => raft_sim::ProcessFault::Crash,
-        false => raft_sim::ProcessFault::Restart,
+    let fault = match machines.node(peer).is_some_and(raft_world::hardware::Node::is_up) {
+        true => raft_model::scenario::ProcessFault::Crash,
+        false => raft_model::scenario::ProcessFault::Restart,
     };
     action(fault.verb(lang.into(), peer), vec![fault.command(peer)])
 }

@@ -1,9 +1,9 @@
 //! Chooses the happening that "Why?" explains.
 
 use raft_core::Event;
-use raft_sim::internal::inside::Phase;
-use raft_sim::timeline::Timeline;
-use raft_sim::{Happening, HappeningKind};
+use raft_world::ready_loop::Phase;
+use raft_world::timeline::Timeline;
+use raft_world::{Happening, HappeningKind};
 
 use crate::model::inside::names::Name;
 use crate::model::narration::{Claim, Election, Importance, Narration, NarrationLine};

@@ -1,6 +1,6 @@
 //! Short labels of the actions on the selected object. The object's name is shown above them.
 
-use raft_sim::{Command, Op, ProcessFault};
+use raft_model::scenario::{Command, Op, ProcessFault};
 
 use super::{Lang, say, texts};
 use crate::model::connectivity::peer_cut_off_by;

@@ -1,6 +1,6 @@
-//! Texts for the deliberate bugs. They are written beside each bug, in `sim/src/bugs/table.rs`.
+//! Texts for the deliberate bugs. They are written beside each bug, in `sim/world/src/bugs/table.rs`.
 
-use raft_sim::internal::{bug_explanation, bug_mistake};
+use raft_world::bugs::{bug_explanation, bug_mistake};
 
 use super::Lang;
 

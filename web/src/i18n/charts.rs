@@ -13,7 +13,7 @@ texts! {
     chart_half_under { "median " "中位数 " }
     chart_no_answer { "no request got a reply" "没有请求得到回复" }
     chart_who_leads { "Roles" "角色" }
-    chart_peer_leads(peer: raft_sim::internal::PeerName, term: u64) { "peer {peer} leads term {term}" "节点 {peer} 是任期 {term} 的领导者" }
+    chart_peer_leads(peer: raft_recording::PeerName, term: u64) { "peer {peer} leads term {term}" "节点 {peer} 是任期 {term} 的领导者" }
     leads_term(term: u64) { "leads term {term}" "任期 {term} 的领导者" }
     chart_messages { "Messages per second" "每秒消息数" }
     chart_highest { "the number is the peak" "数字为最高值" }

@@ -1,6 +1,6 @@
 //! Citations of the Raft paper, Ongaro's thesis and this repository.
 
-pub use raft_sim::internal::Citation;
+use raft_model::invariants::Citation;
 
 use super::format::capital;
 use super::{Lang, say};

@@ -1,8 +1,9 @@
 //! Texts for the comparison of two runs side by side.
 
 use raft_core::eraftpb::MessageType;
-use raft_sim::timeline::comparison::{EventSummary, SettingChange};
-use raft_sim::{EventKind, Reads};
+use raft_model::scenario::Reads;
+use raft_world::EventKind;
+use raft_world::timeline::comparison::{EventSummary, SettingChange};
 
 use super::{Lang, Ms, say, texts};
 

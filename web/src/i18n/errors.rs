@@ -1,14 +1,12 @@
 //! Errors of runs, commands, links and files, in both languages. Where the English text is
 //! `"{self}"`, it is the error's `Display`, which the terminal prints too.
 
-use raft_sim::input::text::TextError;
-use raft_sim::internal::LATEST_SCENARIO_VERSION;
-use raft_sim::sharing::trace::TraceError;
-use raft_sim::timeline::{BRANCHES_MAX, TimelineError};
-use raft_sim::{
-    ContentError, INFLATED_BYTES_MAX, JsonError, JsonKind, JsonProblem, LINK_VERSION, LinkError,
-    ScenarioError,
-};
+use raft_model::input::json::{JsonError, JsonKind, JsonProblem};
+use raft_model::input::text::TextError;
+use raft_model::scenario::{LATEST_SCENARIO_VERSION, ScenarioError};
+use raft_world::sharing::trace::TraceError;
+use raft_world::sharing::{ContentError, INFLATED_BYTES_MAX, LINK_VERSION, LinkError};
+use raft_world::timeline::{BRANCHES_MAX, TimelineError};
 
 use super::{Lang, say};
 use crate::model::simulation::LoadError;
@@ -278,10 +276,11 @@ impl InWords for ReadError {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::{Command, LinkError, Op, Scenario, SharedRun};
+    use raft_model::scenario::{Command, Op, Scenario};
+    use raft_world::World;
+    use raft_world::sharing::{LinkError, SharedRun};
 
     use super::*;
-    use raft_sim::World;
 
     #[track_caller]
     fn assert_has(text: &str, parts: &[&str]) {

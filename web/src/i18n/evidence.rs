@@ -4,10 +4,10 @@
 //! has the headline and the meaning of a broken invariant.
 
 use raft_core::EntryId;
-use raft_sim::evidence::{Value, Wording};
-use raft_sim::internal::Notation;
-use raft_sim::linearizability::{self, Operation, Reason};
-use raft_sim::{Evidence, Outcome, Reply};
+use raft_model::invariants::evidence::{Evidence, Value, Wording};
+use raft_model::linearizability::{self, Operation, Reason};
+use raft_model::scenario::{Outcome, Reply};
+use raft_recording::Notation;
 
 use super::{Lang, say};
 
@@ -71,7 +71,7 @@ impl Wording for HexadecimalPeers {
 }
 
 /// Makes [`Lang::evidence`] from rows `Name { value } "中文 {value}"`. The English sentences are in
-/// `sim/src/invariants/evidence.rs`.
+/// `sim/model/src/invariants/evidence.rs`.
 macro_rules! evidence {
     ($($name:ident { $($value:ident),* } $zh:literal)+) => {
         impl Lang {

@@ -2,8 +2,9 @@
 
 use raft_core::eraftpb::MessageType;
 use raft_core::{Event, StateRole};
-use raft_sim::timeline::Fate;
-use raft_sim::{HappeningKind, MessageInFlight};
+use raft_model::network::MessageInFlight;
+use raft_world::HappeningKind;
+use raft_world::timeline::Fate;
 
 use super::{Lang, say, texts};
 

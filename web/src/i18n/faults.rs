@@ -1,6 +1,6 @@
-//! Texts of the Faults panel. The names and descriptions of the faults are in `raft_sim`.
+//! Texts of the Faults panel. The names and descriptions of the faults are in `raft_model`.
 
-use raft_sim::{Command, LinkFault, Links};
+use raft_model::scenario::{Command, LinkFault, Links};
 
 use super::format::{capital, percent};
 use super::{Lang, say, texts};

@@ -1,8 +1,7 @@
 //! The texts of an invariant and of its violation. An invariant's texts are in the simulator's
 //! table of invariants; `evidence.rs` has the facts of a violation.
 
-use raft_sim::internal::{Citation, InvariantRow};
-use raft_sim::{Invariant, Violation};
+use raft_model::invariants::{Citation, Invariant, InvariantRow, Violation};
 
 use super::format::format_ms;
 use super::{Lang, say};

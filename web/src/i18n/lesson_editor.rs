@@ -1,6 +1,6 @@
 //! Texts of the lesson editor.
 
-use raft_sim::sharing::lesson::{Check, Picture};
+use raft_world::sharing::lesson::{Check, Picture};
 
 use super::{Lang, say, texts};
 use crate::model::draft_loss::{DraftLoss, StepPart};

@@ -1,7 +1,8 @@
 //! Texts for the lesson panels, and for the conditions of the lessons' tasks.
 
-use raft_sim::sharing::lesson::{Check, On, PeerRole, RequestState, Sending};
-use raft_sim::{Invariant, Role};
+use raft_model::invariants::Invariant;
+use raft_model::scenario::Role;
+use raft_world::sharing::lesson::{Check, On, PeerRole, RequestState, Sending};
 
 use super::{Lang, say, texts};
 

@@ -1,6 +1,6 @@
 //! Message filters as sentences, and the phrases of the form that creates a filter.
 
-use raft_sim::{Links, MessageFilter, MessageKind, TextStyle};
+use raft_model::scenario::{Links, MessageFilter, MessageKind, TextStyle};
 
 use super::format::{Ms, capital};
 use super::{Lang, say, texts};

@@ -1,7 +1,7 @@
 //! A message between peers in a few plain words.
 
 use raft_core::eraftpb::{Message, MessageType};
-use raft_sim::MessageInFlight;
+use raft_model::network::MessageInFlight;
 
 use super::{Lang, say};
 

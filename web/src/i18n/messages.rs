@@ -5,7 +5,7 @@ use raft_core::EntryId;
 use raft_core::eraftpb::{Entry, EntryType, Message, MessageType};
 use raft_core::proto::raft_cmdpb::{AdminRequest, CmdType, RaftCmdRequest, Request};
 use raft_core::proto::raft_serverpb::{RaftMessage, SnapshotProgress};
-use raft_sim::MessageInFlight;
+use raft_model::network::MessageInFlight;
 
 use super::format::At;
 use super::{Lang, say};

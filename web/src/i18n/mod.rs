@@ -80,9 +80,9 @@ mod versions;
 mod what_if;
 mod your_raft;
 
-use raft_sim::{TextStyle, say};
+use raft_model::say;
+use raft_model::scenario::TextStyle;
 
-pub use citation::Citation;
 pub use errors::InWords;
 pub(crate) use format::{Ms, capital, format_ms, gap_after, grouped};
 pub use invariants::{InvariantWords, ViolationWords};

@@ -1,7 +1,8 @@
 //! The list of what can happen next while time is paused.
 
 use raft_core::eraftpb::MessageType;
-use raft_sim::{MessageInFlight, World};
+use raft_model::network::MessageInFlight;
+use raft_world::World;
 
 use super::{Lang, say, texts};
 

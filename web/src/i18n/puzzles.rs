@@ -1,6 +1,6 @@
 //! Texts of the puzzles and of their results. What belongs to one puzzle is in its file.
 
-use raft_sim::{Command, Links, Op};
+use raft_model::scenario::{Command, Links, Op};
 
 use super::{Lang, say, texts};
 use crate::model::connectivity::peer_cut_off_by;

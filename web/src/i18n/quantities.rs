@@ -1,6 +1,6 @@
 //! Error texts for a value that is outside its allowed range.
 
-use raft_sim::Quantity;
+use raft_model::scenario::Quantity;
 
 use super::format::Ms;
 use super::{Lang, say};

@@ -1,11 +1,10 @@
 //! Texts that the panels show for a recording. The sentences for a recording's events and findings
-//! are in `raft_sim::recording`, because the terminal prints them, too.
+//! are in `raft_recording`, because the terminal prints them, too.
 
 use std::fmt::Display;
 
-use raft_sim::internal::Notation;
-use raft_sim::recording::{Finding, Recording};
-use raft_sim::{HappeningKind, World};
+use raft_recording::{Finding, Notation, Recording};
+use raft_world::{HappeningKind, World};
 
 use super::evidence::HexadecimalPeers;
 use super::format::clock_time;

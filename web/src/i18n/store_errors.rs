@@ -6,7 +6,9 @@ use raft_core::{
     ConfChangeError, DropReason, Error as CoreError, Malformed, SnapshotRequestError, StorageError,
 };
 use raft_kv::Error;
-use raft_sim::{DiskError, Failure, Refusal};
+use raft_model::scenario::Refusal;
+use raft_world::Failure;
+use raft_world::hardware::DiskError;
 
 use super::errors::InWords;
 use super::{Lang, say};

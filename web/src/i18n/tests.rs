@@ -2,13 +2,15 @@
 
 #![allow(clippy::literal_string_with_formatting_args, reason = "braces are what must not be left")]
 
-use raft_sim::evidence::Peer;
-use raft_sim::{
-    ClientFault, ClockFault, Command, CrashPoint, DiskFault, Evidence, FaultClass, FilterAction,
-    FlightFault, HappeningKind, Invariant, LinkFault, Links, MemberChange, MessageFilter,
-    MessageKind, Nemesis, NemesisSettings, Op, Outcome, ProcessFault, Refusal, Reply, Role,
-    Scenario, Settings, Span, Violation, World, bugs,
+use raft_model::invariants::evidence::{Evidence, Peer};
+use raft_model::invariants::{Invariant, Violation};
+use raft_model::scenario::nemesis::{FaultClass, Nemesis, NemesisSettings};
+use raft_model::scenario::{
+    ClientFault, ClockFault, Command, CrashPoint, DiskFault, FilterAction, FlightFault, LinkFault,
+    Links, MemberChange, MessageFilter, MessageKind, Op, Outcome, ProcessFault, Refusal, Reply,
+    Role, Scenario, Settings, Span,
 };
+use raft_world::{HappeningKind, World, bugs};
 
 use super::Lang;
 use crate::model::narration::{Narration, Scope};
@@ -420,11 +422,11 @@ fn the_chinese_uses_one_term_for_one_thing() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let places = [
         "docs/zh",
-        "sim/src/bugs/table.rs",
-        "sim/src/checker",
-        "sim/src/invariants/table.rs",
-        "sim/src/recording/wording",
-        "sim/src/scenario",
+        "sim/world/src/bugs/table.rs",
+        "sim/checker/src",
+        "sim/model/src/invariants/table.rs",
+        "sim/recording/src/recording/wording",
+        "sim/model/src/scenario",
         "web/editor/src",
         "web/src/i18n",
         "web/src/lessons/gallery",

@@ -1,8 +1,7 @@
 //! The tool "Your lab", and the notices about recordings. In the steps and hints, braces mark code.
 
-use raft_sim::internal::{event_names, placeholder_names};
-use raft_sim::log_import::{PatternError, PatternProblem};
-use raft_sim::recording::{EVENTS_MAX, PEERS_MAX, Problem, RecordingError, VERSION};
+use raft_recording::log_import::{PatternError, PatternProblem, event_names, placeholder_names};
+use raft_recording::{EVENTS_MAX, PEERS_MAX, Problem, RecordingError, VERSION};
 
 use super::{InWords, Lang, say, texts};
 

@@ -8,8 +8,9 @@
 
 use std::sync::{LazyLock, OnceLock};
 
-use raft_sim::sharing::lesson::{Lesson as LessonContent, Picture};
-use raft_sim::{Scenario, SharedRun};
+use raft_model::scenario::Scenario;
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::{Lesson as LessonContent, Picture};
 
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};
 use crate::i18n::Lang;

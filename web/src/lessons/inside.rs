@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_sim::internal::inside::Phase;
+use raft_world::ready_loop::Phase;
 
 const PREFIX: &str = "inside ";
 /// Stands for a beat that names no phase.
@@ -36,7 +36,7 @@ impl InsideSteps {
             let number: usize = name.strip_prefix(PREFIX)?.parse().ok()?;
             Some((number.checked_sub(1)?, InsideStep::parse(text)?))
         };
-        Self(raft_sim::sorting::inserted(view.iter().filter_map(step)))
+        Self(raft_model::sorting::inserted(view.iter().filter_map(step)))
     }
 
     /// Replaces the steps that `view` names by these.
@@ -70,7 +70,7 @@ impl InsideSteps {
     /// The later steps move up.
     pub(crate) fn remove(&mut self, removed: usize) {
         let others = self.0.iter().filter(|(at, _)| **at != removed);
-        self.0 = raft_sim::sorting::inserted(
+        self.0 = raft_model::sorting::inserted(
             others.map(|(&at, &step)| (at - usize::from(at > removed), step)),
         );
     }

@@ -1,7 +1,7 @@
 //! Finds the lessons that explain the usual causes of a failed lab test.
 
-use raft_sim::internal::go_test::{Complaint, TestLine, complaints_in};
-use raft_sim::recording::Symptom;
+use raft_recording::Symptom;
+use raft_recording::go_test::{Complaint, TestLine, complaints_in};
 
 use super::Lesson;
 

@@ -1,6 +1,8 @@
 //! Which links are cut, and how to cut off one peer more.
 
-use raft_sim::{Command, LinkFault, Links, World, sorting};
+use raft_model::scenario::{Command, LinkFault, Links};
+use raft_model::sorting;
+use raft_world::World;
 
 /// The connectivity between peers. Random message loss is ignored.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,7 +4,8 @@ use prost::Message as _;
 use raft_core::conf_change_of;
 use raft_core::eraftpb::{ConfChangeType, Entry, EntryType};
 use raft_core::proto::raft_cmdpb::{RaftCmdRequest, Request};
-use raft_sim::{Op, World, abridged};
+use raft_model::scenario::{Op, abridged};
+use raft_world::World;
 
 use super::fitted_text::{fitted_pair, fitted_value};
 
@@ -118,12 +119,13 @@ fn text(bytes: &[u8]) -> String {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{Command, Scenario};
+
     use super::*;
-    use raft_sim::{Command, Scenario};
 
     #[test]
     fn a_change_of_members_names_its_peer_and_its_kind() {
-        use raft_sim::{Command, MemberChange, Role, Scenario};
+        use raft_model::scenario::{Command, MemberChange, Role, Scenario};
         for (store, role, text) in
             [(6, Role::Voter, "+P6"), (6, Role::Learner, "P6→L"), (5, Role::Gone, "−P5")]
         {

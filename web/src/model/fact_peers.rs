@@ -1,8 +1,10 @@
 //! The peers that one of the two facts of a violation is about, each as the fact describes it.
 
 use raft_core::{EntryId, StateRole};
-use raft_sim::evidence::Peer;
-use raft_sim::{Evidence, Node, Violation, World};
+use raft_model::invariants::Violation;
+use raft_model::invariants::evidence::{Evidence, Peer};
+use raft_world::World;
+use raft_world::hardware::Node;
 
 use super::peer_log::{marks, saved_term_and_vote, term_at};
 use super::stores::members;

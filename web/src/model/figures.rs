@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use raft_sim::sorting;
-use raft_sim::timeline::{MarkKind, Tape, Timeline};
+use raft_model::sorting;
+use raft_world::timeline::{MarkKind, Tape, Timeline};
 
 /// The span of the figures and the charts, unless they cover the whole run.
 pub(crate) const RECENT_US: u64 = 10_000_000;
@@ -100,8 +100,9 @@ pub(crate) fn percentile(sorted: &[u64], of_100: usize) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use raft_core::StateRole;
-    use raft_sim::timeline::random_faults::RandomFaults;
-    use raft_sim::{Command, Op, Outcome, Scenario, World};
+    use raft_model::scenario::{Command, Op, Outcome, Scenario};
+    use raft_world::World;
+    use raft_world::timeline::random_faults::RandomFaults;
 
     use super::*;
     use crate::model::first_run::first_run;

@@ -4,8 +4,7 @@
 //! A client writes automatically. On a later visit, it continues only if the user has not changed
 //! the cluster.
 
-use raft_sim::internal::LATEST_SCENARIO_VERSION;
-use raft_sim::{Scenario, Settings, Span};
+use raft_model::scenario::{LATEST_SCENARIO_VERSION, Scenario, Settings, Span};
 
 /// With this seed, three elections are quick: the first, the election after "Crash the leader", and
 /// the election after "Cut the network". `visit_tests/pacing.rs` checks their durations.

@@ -2,7 +2,7 @@
 //!
 //! Room is counted in columns of a monospace font. A Chinese character or an emoji takes two.
 
-use raft_sim::Reply;
+use raft_model::scenario::Reply;
 use unicode_width::UnicodeWidthChar;
 
 /// The room of a key or a value in a sentence.

@@ -2,7 +2,8 @@
 //!
 //! The run itself is a recording, which the code editor computes again after each command.
 
-use raft_sim::{Command, Op, Scenario, TimedCommand, World};
+use raft_model::scenario::{Command, Op, Scenario, TimedCommand};
+use raft_world::World;
 
 /// The keys that the writes of the button take in turn.
 const KEYS: [&str; 3] = ["x", "y", "z"];
@@ -95,7 +96,7 @@ fn is_request(command: &Command) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::{LinkFault, Links};
+    use raft_model::scenario::{LinkFault, Links};
 
     use super::*;
 

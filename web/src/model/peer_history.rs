@@ -1,6 +1,6 @@
 //! The state of each peer over time: leader, follower, candidate, down or paused.
 
-use raft_sim::timeline::{MarkKind, Tape};
+use raft_world::timeline::{MarkKind, Tape};
 
 /// A state of a peer during some time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,11 +97,11 @@ fn campaigns(
     mut each: impl FnMut(usize, u64, u64, u64),
 ) {
     let begun_us = from_us.saturating_sub(patience_us);
-    let asked = |mark: &&raft_sim::timeline::Mark| mark.kind == MarkKind::Candidate;
+    let asked = |mark: &&raft_world::timeline::Mark| mark.kind == MarkKind::Candidate;
     for mark in tape.marks_between(begun_us, to_us).filter(asked) {
         let Some(lane) = lane_of(mark.peer) else { continue };
         let until_us = mark.at_us.saturating_add(patience_us);
-        let ends = |next: &&raft_sim::timeline::Mark| match next.kind {
+        let ends = |next: &&raft_world::timeline::Mark| match next.kind {
             MarkKind::Leader => true,
             MarkKind::Candidate | MarkKind::Crash | MarkKind::Failure => next.peer == mark.peer,
             _ => false,
@@ -163,9 +163,11 @@ fn absences(
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{Command, MemberChange, Op, Role, Scenario};
+    use raft_world::World;
+    use raft_world::timeline::Timeline;
+
     use super::*;
-    use raft_sim::timeline::Timeline;
-    use raft_sim::{Command, MemberChange, Op, Role, Scenario, World};
 
     const LANES: [u64; 5] = [1, 2, 3, 4, 5];
 

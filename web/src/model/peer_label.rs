@@ -1,7 +1,7 @@
 //! The label of a peer in a picture.
 
-use raft_sim::World;
-use raft_sim::internal::{Notation, PeerName};
+use raft_recording::{Notation, PeerName};
+use raft_world::World;
 
 /// A longer number does not fit into a circle.
 const WHOLE_MAX: u64 = 9_999;

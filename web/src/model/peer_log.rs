@@ -3,8 +3,7 @@
 use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState};
 use raft_kv::{MemEngine, key_layout};
-use raft_sim::Node;
-use raft_sim::internal::inside::REGION;
+use raft_world::hardware::{Node, REGION};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct LogProgress {

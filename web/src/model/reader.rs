@@ -5,7 +5,8 @@
 //! arrive there when the words have been read. It waits once for each headline. Each sentence of an
 //! explanation costs that time only once, and is not worth a picture that all but stands still for long.
 
-use raft_sim::{EventKind, Moment, World};
+use raft_model::scenario::Moment;
+use raft_world::{EventKind, World};
 
 use super::slow_motion::{lowest_moving_speed, top_speed};
 

@@ -1,8 +1,9 @@
 //! The keys that a client's request reads or writes, and the entries that it became.
 
 use raft_core::EntryId;
-use raft_sim::internal::Proposal;
-use raft_sim::{Op, Request, World};
+use raft_model::scenario::Op;
+use raft_world::World;
+use raft_world::client::{Proposal, Request};
 
 pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
     match op {

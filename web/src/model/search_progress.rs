@@ -1,6 +1,6 @@
 //! The progress of a bug search.
 
-use raft_sim::search::{BugSearchSettings, FailingRun, SearchTotals, ShrunkRun};
+use raft_world::search::{BugSearchSettings, FailingRun, SearchTotals, ShrunkRun};
 
 use crate::model::worker_tasks::{JobFailure, WorkerEvent};
 

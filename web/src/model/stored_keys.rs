@@ -1,7 +1,7 @@
 //! The keys on a peer's disk, shortened to fit.
 
 use raft_kv::key_layout;
-use raft_sim::Node;
+use raft_world::hardware::Node;
 
 use super::entry_text::{LABEL, entry_text_within};
 use super::fitted_text::{columns_of, fitted_pair, fitted_value};

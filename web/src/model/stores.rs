@@ -8,9 +8,11 @@ use raft_core::proto::raft_serverpb::{PeerState, RegionLocalState};
 use raft_core::rules::VoteVerdict;
 use raft_core::{Event, Ignored, Rejected};
 use raft_kv::key_layout;
-use raft_sim::internal::PeerName;
-use raft_sim::internal::inside::REGION;
-use raft_sim::{Command, HappeningKind, Node, World, sorting};
+use raft_model::scenario::Command;
+use raft_model::sorting;
+use raft_recording::PeerName;
+use raft_world::hardware::{Node, REGION};
+use raft_world::{HappeningKind, World};
 
 use crate::model::peer_label::peer_name;
 use crate::model::peer_log::{marks, term_at};
@@ -138,7 +140,7 @@ pub fn peer_numbers(world: &World) -> Vec<PeerName> {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::{DiskFault, MemberChange, Op, Role, Scenario};
+    use raft_model::scenario::{DiskFault, MemberChange, Op, Role, Scenario};
 
     use super::*;
 

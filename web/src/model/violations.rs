@@ -4,12 +4,13 @@
 //! of a recording, the *judge*, which plays the run to its end in a worker, and the check of the
 //! clients' history in *Store*. Every view that says whether an invariant holds asks it.
 
-use raft_sim::internal::verdict::{Failure, Verdict};
-use raft_sim::internal::{CheckTiming, FailedAssertion, InvariantRow, RaftstoreFinding};
-use raft_sim::recording::{Content, Finding};
-use raft_sim::search::{RunVerdict, loses_durable_data};
-use raft_sim::timeline::Timeline;
-use raft_sim::{Invariant, Moment, Violation, World};
+use raft_checker::verdict::{Failure, Verdict};
+use raft_model::invariants::{CheckTiming, Invariant, InvariantRow, Violation};
+use raft_model::scenario::Moment;
+use raft_recording::{Content, FailedAssertion, Finding, RaftstoreFinding};
+use raft_world::World;
+use raft_world::search::{RunVerdict, loses_durable_data};
+use raft_world::timeline::Timeline;
 
 use super::simulation::Simulation;
 use super::stores::store_of;
@@ -315,10 +316,10 @@ pub(crate) fn peers_of(violation: &Violation, world: &World) -> Vec<u64> {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::bugs::MinimalScenario;
-    use raft_sim::judge::{Linearizability, RecentHistory};
-    use raft_sim::search::judge_run;
-    use raft_sim::{Command, DiskFault, Op, Scenario};
+    use raft_model::scenario::{Command, DiskFault, Op, Scenario};
+    use raft_world::bugs::MinimalScenario;
+    use raft_world::judge::{Linearizability, RecentHistory};
+    use raft_world::search::judge_run;
 
     use super::*;
 

@@ -8,9 +8,11 @@ use raft_core::EntryId;
 use raft_core::eraftpb::MessageType::{
     self, MsgAppend, MsgAppendResponse, MsgHeartbeat, MsgReadIndex, MsgReadIndexResp, MsgSnapshot,
 };
-use raft_sim::internal::ReplyKind;
-use raft_sim::timeline::{FlightRow, Mark, MarkKind, Tape, Timeline};
-use raft_sim::{EventKind, Op, World, sorting};
+use raft_model::scenario::Op;
+use raft_model::sorting;
+use raft_world::client::ReplyKind;
+use raft_world::timeline::{FlightRow, Mark, MarkKind, Tape, Timeline};
+use raft_world::{EventKind, World};
 
 use crate::model::fitted_text::{short_key, short_line, short_value};
 use crate::model::narration::{Narration, Quorum};
@@ -327,7 +329,7 @@ pub(crate) fn op_text(op: &Op) -> String {
 fn client_messages(tape: &Tape, id: u64, from_us: u64, done: &Mark) -> Vec<ClientMessage> {
     let mut messages = Vec::new();
     let answered = tape.cause_of(done.event).and_then(|event| tape.event(event));
-    let asked = |row: &raft_sim::timeline::EventRow| {
+    let asked = |row: &raft_world::timeline::EventRow| {
         row.kind == EventKind::Asked
             && row.subject == id
             && answered.is_none_or(|answered| answered.peer == row.peer)
@@ -398,8 +400,9 @@ fn first_copies(
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{Command, Scenario};
+
     use super::*;
-    use raft_sim::{Command, Scenario};
 
     const ALL: (u64, u64) = (0, u64::MAX);
 

@@ -1,7 +1,7 @@
 //! What the page and its worker exchange for the view "What if".
 
-use raft_sim::TextStyle;
-use raft_sim::internal::what_if::{Action, View, Worksheet};
+use raft_model::scenario::TextStyle;
+use raft_what_if::worksheet::{Action, View, Worksheet};
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Deserialize, Serialize)]
@@ -23,7 +23,8 @@ pub struct WhatIfReply {
 impl WhatIfRequest {
     pub(super) fn answer(self) -> WhatIfReply {
         let style = if self.is_chinese { TextStyle::Chinese } else { TextStyle::English };
-        let mut sheet: Worksheet = raft_sim::from_json(&self.worksheet).unwrap_or_default();
+        let mut sheet: Worksheet =
+            raft_model::input::json::from_json(&self.worksheet).unwrap_or_default();
         let run = self.actions.into_iter().fold(None, |run, it| sheet.act(it, style).or(run));
         WhatIfReply {
             worksheet: serde_json::to_string(&sheet).unwrap_or_default(),

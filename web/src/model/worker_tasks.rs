@@ -10,11 +10,12 @@
 
 use std::fmt;
 
-use raft_sim::search::{
+use raft_model::scenario::{Scenario, ScenarioError};
+use raft_world::World;
+use raft_world::search::{
     BugSearch, BugSearchSettings, FailingRun, ReplayedSeed, RunVerdict, SearchStep, SearchTotals,
     ShrunkRun, judge_run, replay_seed,
 };
-use raft_sim::{Scenario, ScenarioError, World};
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 
@@ -117,7 +118,9 @@ impl fmt::Debug for Work {
 impl Work {
     /// `task` is JSON.
     pub fn new(task: &str) -> Self {
-        Self(Some(Stage::New(raft_sim::from_json(task).map_err(|error| error.to_string()))))
+        Self(Some(Stage::New(
+            raft_model::input::json::from_json(task).map_err(|error| error.to_string()),
+        )))
     }
 
     /// Does the next step. `answer` gets each [`WorkerEvent`] as JSON. Returns true if more follow.

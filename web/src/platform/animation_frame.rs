@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use raft_sim::sorting;
+use raft_model::sorting;
 use wasm_bindgen::prelude::*;
 
 /// Number of frames in [`FrameTimes`].

@@ -1,7 +1,7 @@
 //! Saves files, and reads files that the user has chosen.
 
 use js_sys::Array;
-use raft_sim::input::text::{DecodedText, TextError};
+use raft_model::input::text::{DecodedText, TextError};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, Url, window};

@@ -42,7 +42,7 @@ pub(crate) fn parse_json(json: &str) -> Result<JsValue, JsValue> {
 /// Converts a JavaScript value to `T`. Error messages name the call `raft.<usage>`.
 pub(crate) fn from_js<T: DeserializeOwned>(value: &JsValue, usage: &str) -> Result<T, JsValue> {
     let json = to_json(value, usage)?;
-    let read = raft_sim::from_json(&json);
+    let read = raft_model::input::json::from_json(&json);
     read.map_err(|error| caller_error(&format!("raft.{usage}: {}", error.reason())))
 }
 

@@ -1,6 +1,6 @@
 //! What is published beside the page: its manual, and the repository if the build knew it.
 
-use raft_sim::TextStyle;
+use raft_model::scenario::TextStyle;
 use web_sys::window;
 
 /// The files in `docs/zh/`.

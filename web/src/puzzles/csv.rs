@@ -1,6 +1,6 @@
 //! The table of results as a CSV file (RFC 4180).
 
-use raft_sim::sharing::csv;
+use raft_world::sharing::csv;
 
 use super::results::{ResultRow, ResultTable};
 use crate::i18n::Lang;

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::{LazyLock, OnceLock};
 
-use raft_sim::{Invariant, Scenario, TimedCommand, from_json};
+use raft_model::input::json::from_json;
+use raft_model::invariants::Invariant;
+use raft_model::scenario::{Scenario, TimedCommand};
 use serde::Deserialize;
 
 use crate::i18n::Lang;

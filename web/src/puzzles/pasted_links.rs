@@ -1,7 +1,7 @@
 //! Finds results in text as it arrives: in mails, in exports of forms, in links that a mail service
 //! has wrapped in its own.
 
-use raft_sim::{LINK_BYTES_MAX, LINK_VERSION, SharedRun};
+use raft_world::sharing::{LINK_BYTES_MAX, LINK_VERSION, SharedRun};
 
 use crate::platform::url::unescaped;
 

@@ -1,7 +1,8 @@
 //! Plays the moves of an attempt on the page's own copy of the puzzle.
 
-use raft_sim::timeline::Timeline;
-use raft_sim::{Invariant, World};
+use raft_model::invariants::Invariant;
+use raft_world::World;
+use raft_world::timeline::Timeline;
 
 use super::{Attempt, Puzzle};
 

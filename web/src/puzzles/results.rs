@@ -3,7 +3,8 @@
 
 use std::rc::Rc;
 
-use raft_sim::{PROGRAM_VERSION, SharedRun, TimedCommand};
+use raft_model::scenario::TimedCommand;
+use raft_world::sharing::{PROGRAM_VERSION, SharedRun};
 
 use super::pasted_links::{is_address, links_in};
 use super::replay::Replay;

@@ -4,7 +4,9 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use raft_sim::{Command, DiskFault, Op, SharedRun, TimedCommand, from_json};
+use raft_model::input::json::from_json;
+use raft_model::scenario::{Command, DiskFault, Op, TimedCommand};
+use raft_world::sharing::SharedRun;
 
 use super::csv::csv;
 use super::results::{PasteError, ROWS_MAX, ResultStatus, ResultTable, TEXT_BYTES_MAX};
@@ -147,7 +149,7 @@ fn a_forged_link_is_not_believed() {
 fn links_are_found_in_any_text_and_a_damaged_one_keeps_its_row() {
     let whole = link(&solved(first()));
     let unnamed = link(&Attempt { guesses: Vec::new(), ..solved(first()) });
-    let other_run = SharedRun::from(raft_sim::Scenario::new(1)).to_link().unwrap();
+    let other_run = SharedRun::from(raft_model::scenario::Scenario::new(1)).to_link().unwrap();
     let text = format!(
         "Dear teacher, homework #1: <{whole}>.\n\n{}\n\"{unnamed}\",{other_run}",
         &whole[..whole.len() - 9]
@@ -208,7 +210,7 @@ fn a_name_stays_text_in_the_csv() {
 #[test]
 fn a_result_names_this_version() {
     let result = solved(first()).link(BTreeMap::new()).signed_by_somebody();
-    assert_eq!(result.origin().program.as_deref(), Some(raft_sim::PROGRAM_VERSION));
+    assert_eq!(result.origin().program.as_deref(), Some(raft_world::sharing::PROGRAM_VERSION));
 }
 
 #[test]
@@ -216,8 +218,8 @@ fn a_gesture_is_one_move_and_one_undo_even_after_a_reload() {
     let mut attempt = Attempt::new(first());
     let mut simulation = attempt.play().unwrap();
     let cut = |b| Command::Link {
-        on: raft_sim::Links::Between { a: 1, b },
-        fault: raft_sim::LinkFault::Cut,
+        on: raft_model::scenario::Links::Between { a: 1, b },
+        fault: raft_model::scenario::LinkFault::Cut,
     };
     simulation.apply_all(&[Command::Campaign { peer: 1 }]).unwrap();
     simulation.apply_all(&[cut(2), cut(3)]).unwrap();

@@ -1,6 +1,6 @@
 //! Tells the simulation which caption the user reads, so that slow motion can wait for them.
 
-use raft_sim::World;
+use raft_world::World;
 
 use super::Session;
 use crate::explain::caption::{cluster_words, inside_words};

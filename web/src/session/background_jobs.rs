@@ -7,11 +7,11 @@
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use raft_sim::World;
-use raft_sim::search::{BugSearchSettings, RunVerdict};
-use raft_sim::timeline::comparison::{Comparison, SettingChange};
-use raft_sim::timeline::{Timeline, TimelineError};
-use raft_sim::{Scenario, ScenarioError};
+use raft_model::scenario::{Scenario, ScenarioError};
+use raft_world::World;
+use raft_world::search::{BugSearchSettings, RunVerdict};
+use raft_world::timeline::comparison::{Comparison, SettingChange};
+use raft_world::timeline::{Timeline, TimelineError};
 
 use super::failures::JudgedLink;
 use crate::model::search_progress::SearchProgress;
@@ -197,7 +197,7 @@ pub(super) fn ask_judge(
     });
     let (failed, not_started) = (heard.clone(), heard.clone());
     let on_news = move |text: String| {
-        heard(match raft_sim::from_json(&text) {
+        heard(match raft_model::input::json::from_json(&text) {
             Ok(WorkerEvent::Judged(judged)) => Ok(judged),
             Ok(WorkerEvent::Refused(why)) => Err(JobFailure::Worker(why)),
             _ => Err(JobFailure::Worker(text)),
@@ -244,7 +244,7 @@ pub(crate) fn start_search(session: &Rc<Session>, settings: &BugSearchSettings) 
     });
     let (failed, not_started) = (hear.clone(), hear.clone());
     let on_news = move |text: String| {
-        hear(raft_sim::from_json(&text).map_err(|error| error.to_string()));
+        hear(raft_model::input::json::from_json(&text).map_err(|error| error.to_string()));
     };
     match WorkerHandle::start(on_news, move |why| failed(Err(why))) {
         Ok(background) => {

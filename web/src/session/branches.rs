@@ -1,6 +1,6 @@
 //! Keeps and removes branches. Both destroy work, so both offer an Undo.
 
-use raft_sim::timeline::TimelineError;
+use raft_world::timeline::TimelineError;
 
 use super::{Session, SessionAction};
 use crate::model::simulation::Simulation;

@@ -6,9 +6,10 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raft_sim::recording::Recording;
-use raft_sim::timeline::TimelineError;
-use raft_sim::{Command, ScenarioError, TimedCommand, World};
+use raft_model::scenario::{Command, ScenarioError, TimedCommand};
+use raft_recording::Recording;
+use raft_world::World;
+use raft_world::timeline::TimelineError;
 use wasm_bindgen_futures::spawn_local;
 
 use super::Session;

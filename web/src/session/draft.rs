@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use raft_sim::SharedRun;
-use raft_sim::timeline::TimelineError;
+use raft_world::sharing::SharedRun;
+use raft_world::timeline::TimelineError;
 
 use super::Session;
 use crate::i18n::Lang;

@@ -5,9 +5,10 @@
 
 use std::rc::Rc;
 
-use raft_sim::judge::Contradiction;
-use raft_sim::search::RunVerdict;
-use raft_sim::{Moment, Scenario, SharedRun};
+use raft_model::scenario::{Moment, Scenario};
+use raft_world::judge::Contradiction;
+use raft_world::search::RunVerdict;
+use raft_world::sharing::SharedRun;
 
 use super::background_jobs::ask_judge;
 use super::{Session, SessionAction};

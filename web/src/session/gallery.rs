@@ -4,7 +4,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use raft_sim::SharedRun;
+use raft_world::sharing::SharedRun;
 use wasm_bindgen_futures::spawn_local;
 
 use super::notices::NoticeKind;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use raft_sim::internal::inside::{Phase, Position};
-use raft_sim::timeline::TimelineError;
+use raft_world::ready_loop::{Phase, Position};
+use raft_world::timeline::TimelineError;
 
 use super::{Session, SessionAction};
 use crate::model::simulation::PhaseMove;

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_sim::{LinkError, SharedRun};
+use raft_world::sharing::{LinkError, SharedRun};
 
 use super::WRITE;
 use super::recordings::RecordingAction;
@@ -60,8 +60,9 @@ impl LaunchOptions {
                 "quiet" => launch.quiet = value == "1",
                 "large" => large = value == "1",
                 "speed" => {
-                    launch.speed =
-                        raft_sim::from_json(value).ok().filter(|speed: &f64| speed.is_finite());
+                    launch.speed = raft_model::input::json::from_json(value)
+                        .ok()
+                        .filter(|speed: &f64| speed.is_finite());
                 }
                 _ => {}
             }
@@ -100,8 +101,9 @@ impl LaunchOptions {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::Scenario;
+
     use super::*;
-    use raft_sim::Scenario;
 
     #[test]
     fn every_part_is_read_and_a_seed_means_memory() {

@@ -1,7 +1,7 @@
 //! The lesson that the user follows.
 
-use raft_sim::SharedRun;
-use raft_sim::timeline::TimelineError;
+use raft_world::sharing::SharedRun;
+use raft_world::timeline::TimelineError;
 
 use super::Session;
 use super::notices::NoticeKind;

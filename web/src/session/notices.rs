@@ -1,6 +1,6 @@
 //! Messages to the user, with buttons.
 
-use raft_sim::LinkError;
+use raft_world::sharing::LinkError;
 
 use super::cluster_files::ImportError;
 use super::recordings::RecordingNotice;

@@ -13,7 +13,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::Moment;
+use raft_model::scenario::Moment;
 
 use super::Session;
 use crate::model::simulation::Simulation;

@@ -1,7 +1,8 @@
 //! Requests whose caller waits for the outcome, and reads in the past.
 
-use raft_sim::timeline::TimelineError;
-use raft_sim::{Command, Op, Outcome, Request};
+use raft_model::scenario::{Command, Op, Outcome};
+use raft_world::client::Request;
+use raft_world::timeline::TimelineError;
 
 use super::{Session, SessionAction};
 use crate::model::simulation::{Simulation, last_request_of, writes_to_store};

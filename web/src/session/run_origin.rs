@@ -1,7 +1,8 @@
 //! Warns if a shared run behaves differently here than in the version that shared it.
 
-use raft_sim::timeline::Timeline;
-use raft_sim::{Difference, Moment, Origin, PROGRAM_VERSION, Rerun, SharedRun};
+use raft_model::scenario::Moment;
+use raft_world::sharing::{Difference, Origin, PROGRAM_VERSION, Rerun, SharedRun};
+use raft_world::timeline::Timeline;
 
 use super::Session;
 use super::notices::NoticeKind;

@@ -1,7 +1,7 @@
 //! Moves the simulation to another moment.
 
-use raft_sim::Moment;
-use raft_sim::timeline::TimelineError;
+use raft_model::scenario::Moment;
+use raft_world::timeline::TimelineError;
 
 use super::{Session, SessionAction};
 use crate::platform::animation_frame::now_ms;

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use raft_sim::SharedRun;
-use raft_sim::internal::what_if::{Action, FIGURE_8, View};
+use raft_what_if::worksheet::{Action, FIGURE_8, View};
+use raft_world::sharing::SharedRun;
 
 use super::Session;
 use super::background_jobs::session_callback;
@@ -118,7 +118,8 @@ impl Session {
         if state.has_failed || state.worker.is_none() {
             let heard = session_callback(self, Self::hear_what_if);
             let failed = Rc::clone(&heard);
-            let on_answer = move |text: String| heard(raft_sim::from_json(&text).ok());
+            let on_answer =
+                move |text: String| heard(raft_model::input::json::from_json(&text).ok());
             state.worker = WorkerHandle::start(on_answer, move |_| failed(None)).ok();
             (state.sent, state.has_failed) = (0, state.worker.is_none());
         }

@@ -17,7 +17,7 @@
 use std::collections::BTreeMap;
 
 use bytes::{Buf, Bytes};
-use raft_sim::sorting;
+use raft_model::sorting;
 
 use super::cluster_list;
 use super::engine::Engine;

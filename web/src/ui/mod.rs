@@ -7,19 +7,19 @@ mod url_sync;
 
 use std::rc::Rc;
 
-use raft_sim::{Command, Moment, Scenario};
+use raft_model::scenario::{Command, Moment, Scenario};
 use yew::prelude::*;
+
+use crate::i18n::Lang;
+use crate::model::ptr_eq::PtrEq;
+use crate::model::time_window::TimeWindow;
+use crate::platform::theme::Theme;
+use crate::session::{RecordingAction, Session, SessionAction};
 
 pub(crate) use self::browser_history::{BrowserHistory, Place};
 pub(crate) use self::tool::Tool;
 pub(crate) use self::url_sync::{UrlSync, ViewSettings};
-use crate::i18n::Lang;
-
-use crate::model::ptr_eq::PtrEq;
 pub(crate) use crate::model::selection::Selection;
-use crate::model::time_window::TimeWindow;
-use crate::platform::theme::Theme;
-use crate::session::{RecordingAction, Session, SessionAction};
 
 /// The tab that the sheet of a small screen shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! Each action of the menus is told by its effect, at *Slow* and at the speed of a link.
 
-use raft_sim::{Command, Op, Scenario};
+use raft_model::scenario::{Command, Op, Scenario};
 
 use super::viewer::Viewer;
 use crate::explain::available_actions as actions;

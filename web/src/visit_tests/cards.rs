@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use raft_sim::Command;
-use raft_sim::internal::inside::Phase;
+use raft_model::scenario::Command;
+use raft_world::ready_loop::Phase;
 
 use super::inside;
 use super::oracle::Oracle;

@@ -1,8 +1,10 @@
 //! Plays the demo of each bug as the page does, and holds its views against each other.
 
-use raft_sim::bugs::MinimalScenario;
-use raft_sim::search::{RunVerdict, judge_run};
-use raft_sim::{Evidence, Violation, World};
+use raft_model::invariants::Violation;
+use raft_model::invariants::evidence::Evidence;
+use raft_world::World;
+use raft_world::bugs::MinimalScenario;
+use raft_world::search::{RunVerdict, judge_run};
 
 use super::oracle::{Oracle, Panels};
 use crate::i18n::Lang;

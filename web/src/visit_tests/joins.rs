@@ -1,6 +1,7 @@
 //! A visitor adds a peer, and reads each step of its join.
 
-use raft_sim::{Command, HappeningKind, LinkFault, Links, World};
+use raft_model::scenario::{Command, LinkFault, Links};
+use raft_world::{HappeningKind, World};
 
 use super::viewer::Viewer;
 use crate::model::narration::{Awaited, Claim, Fault, Log, Membership, Outlook};

@@ -1,7 +1,8 @@
 //! Single experiments, and how they end.
 
-use raft_sim::internal::ReplyKind;
-use raft_sim::{Command, Op, Outcome as End, Request, Scenario, Settings, from_json};
+use raft_model::input::json::from_json;
+use raft_model::scenario::{Command, Op, Outcome as End, Scenario, Settings};
+use raft_world::client::{ReplyKind, Request};
 
 use crate::model::first_run::new_scenario;
 use crate::model::narration::{Fate, Outcome, OwnWrite};

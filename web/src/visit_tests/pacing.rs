@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use raft_sim::{Command, Op, World};
+use raft_model::scenario::{Command, Op};
+use raft_world::World;
 
 use super::viewer::{Shown, Viewer, has_committed, time_to_read_ms};
 use crate::model::narration::{Claim, Log};

@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-use raft_sim::{Scenario, Settings, World};
+use raft_model::scenario::{Scenario, Settings};
+use raft_world::World;
 
 use super::viewer::{Viewer, has_committed, time_to_read_ms};
 use super::visit::Visit;

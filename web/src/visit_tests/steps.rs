@@ -1,7 +1,8 @@
 //! Step, undo, and the automatic client.
 
 use raft_core::StateRole;
-use raft_sim::{Command, Op, World};
+use raft_model::scenario::{Command, Op};
+use raft_world::World;
 
 use super::visit::Visit;
 use crate::model::first_run::first_run;

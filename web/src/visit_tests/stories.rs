@@ -1,6 +1,6 @@
 //! Single experiments, with the words that the user reads.
 
-use raft_sim::{Command, DiskFault, LinkFault, Links, Op, Scenario, Settings};
+use raft_model::scenario::{Command, DiskFault, LinkFault, Links, Op, Scenario, Settings};
 
 use super::oracle::Oracle;
 use crate::explain::caption::cluster_words;
@@ -104,7 +104,7 @@ fn a_leader_that_its_slow_disk_deposes_is_told_with_that_reason() {
     let mut simulation = Simulation::new(&first_run(), false).unwrap();
     simulation.timeline_mut().run_until(850_000, || true);
     let leader = simulation.world().leader().unwrap();
-    let sync = raft_sim::Span { min_us: 900_000, max_us: 900_000 };
+    let sync = raft_model::scenario::Span { min_us: 900_000, max_us: 900_000 };
     simulation.apply(Command::Disk { peer: leader, fault: DiskFault::Slow { sync } }).unwrap();
     simulation.timeline_mut().run_until(4_000_000, || true);
     let reason = Claim::Election(Election::HeartbeatsWaited { leader });

@@ -7,8 +7,10 @@ use prost::Message as _;
 use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_cmdpb::RaftCmdRequest;
 use raft_kv::key_layout;
-use raft_sim::internal::inside::{REGION, StateRecords};
-use raft_sim::{Command, Node, Op, Scenario, World};
+use raft_model::scenario::{Command, Op, Scenario};
+use raft_world::World;
+use raft_world::hardware::{Node, REGION};
+use raft_world::ready_loop::StateRecords;
 
 use crate::model::replicas::{Holders, Holding, KeyList, Lag, Replicas, Versions};
 use crate::model::simulation::Simulation;

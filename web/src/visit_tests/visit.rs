@@ -1,11 +1,12 @@
 //! A visitor who pokes at random: with the page's own menus, its cards, and its player.
 
 use raft_core::EntryId;
-use raft_sim::timeline::random_faults;
-use raft_sim::{
+use raft_model::scenario::{
     Command, DiskFault, FilterAction, FlightFault, LinkFault, Links, MemberChange, MessageFilter,
-    MessageKind, NewSettings, Op, Reads, Role, Scenario, Settings, Span, World,
+    MessageKind, NewSettings, Op, Reads, Role, Scenario, Settings, Span,
 };
+use raft_world::World;
+use raft_world::timeline::random_faults;
 
 use super::oracle::Panels;
 use super::table::OpenTable;
@@ -304,7 +305,10 @@ impl Visit {
                 }]
             }
             3 => vec![Command::ring(stores)],
-            4 => each(&|peer| Command::Clock { peer, fault: raft_sim::ClockFault::Freeze }),
+            4 => each(&|peer| Command::Clock {
+                peer,
+                fault: raft_model::scenario::ClockFault::Freeze,
+            }),
             5 | 6 if self.breaks_disks => {
                 let wiped = (1..=stores).filter(|other| *other != peer || sides % 2 == 0);
                 let wipe = |peer| {
@@ -356,7 +360,7 @@ fn scenario(seed: u64) -> Scenario {
             earlier.run_until(3_000_000);
             let disks = earlier.nodes().map(|(id, node)| (id, node.disk().clone())).collect();
             let last_request = earlier.last_request();
-            let resume = raft_sim::Resume { now_us: 3_000_000, epoch: 1, last_request, disks };
+            let resume = raft_world::Resume { now_us: 3_000_000, epoch: 1, last_request, disks };
             World::resume(&base, resume).unwrap().scenario().clone()
         }
         5 => Scenario { version: 1, ..base },

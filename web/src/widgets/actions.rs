@@ -1,16 +1,14 @@
 //! The buttons for the available actions. The context panel and the menus share them.
 
-use raft_sim::{ClientFault, Command, FlightFault, LinkFault, Op};
+use raft_model::scenario::{ClientFault, Command, FlightFault, LinkFault, Op};
 use yew::prelude::*;
 
-use crate::explain::available_actions::of_selection;
-use crate::explain::available_actions::{ActionGroup, AvailableAction};
+use crate::explain::available_actions::{ActionGroup, AvailableAction, of_selection};
 use crate::explain::live_actions;
 use crate::i18n::Lang;
 use crate::model::connectivity::peer_cut_off_by;
-use crate::ui::Selection;
 use crate::ui::shortcuts::{ShortcutAction, key_label};
-use crate::ui::{PanelProps, UiAction};
+use crate::ui::{PanelProps, Selection, UiAction};
 use crate::widgets::icon::{Icon, icon};
 
 /// The groups of actions that are collapsed until the user clicks them, with their icons.

@@ -1,6 +1,6 @@
 //! A unit test's failed assertion: its line, its row, and what the peer did before.
 
-use raft_sim::internal::{AssertionFact, AssertionFactKind, FailedAssertion};
+use raft_recording::{AssertionFact, AssertionFactKind, FailedAssertion};
 use yew::prelude::*;
 
 use super::quote::quote;

@@ -1,6 +1,6 @@
 //! The four figures of a run, and the span that they cover.
 
-use raft_sim::timeline::Timeline;
+use raft_world::timeline::Timeline;
 use yew::prelude::*;
 
 use crate::i18n::{Lang, Ms};

@@ -1,7 +1,7 @@
 //! The narration under the cluster picture. It says what just happened in the run, and why.
 
-use raft_sim::recording::{Observation, Symptom};
-use raft_sim::{Happening, HappeningKind, World};
+use raft_recording::{Observation, Symptom};
+use raft_world::{Happening, HappeningKind, World};
 use yew::prelude::*;
 
 use crate::explain::Subject;

@@ -1,6 +1,7 @@
 //! The bar that leads back to the user's parked run, and the results of reads in the past.
 
-use raft_sim::{Outcome, Request};
+use raft_model::scenario::Outcome;
+use raft_world::client::Request;
 use yew::prelude::*;
 
 use super::icon::{Icon, icon};

@@ -1,6 +1,6 @@
 //! Small pictures of peers and clusters.
 
-use raft_sim::internal::PeerName;
+use raft_recording::PeerName;
 use yew::prelude::*;
 
 use crate::model::peer_label::peer_label;

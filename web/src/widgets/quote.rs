@@ -1,6 +1,6 @@
 //! A line of the user's program or log. A click shows the lines around it.
 
-use raft_sim::internal::Quote;
+use raft_recording::Quote;
 use yew::prelude::*;
 
 use crate::i18n::Lang;

@@ -1,6 +1,6 @@
 //! The facts of a violation in TinyKV's raftstore, its line, and where to look.
 
-use raft_sim::internal::RaftstoreFinding;
+use raft_recording::RaftstoreFinding;
 use yew::prelude::*;
 
 use super::quote::quote;

@@ -10,8 +10,17 @@ use crate::project::Project;
 use crate::{bench, browser, built_page, labs, optimised, page, raft_rs, rust, scripts, sh};
 
 /// The crates that the page is made of.
-const PAGE_CRATES: [&str; 10] =
-    ["-p", "raft-core", "-p", "raft-kv", "-p", "raft-sim", "-p", "raft-web", "-p", "raft-checks"];
+const PAGE_CRATES: [&str; 9] = [
+    "raft-core",
+    "raft-kv",
+    "raft-model",
+    "raft-recording",
+    "raft-checker",
+    "raft-world",
+    "raft-what-if",
+    "raft-web",
+    "raft-checks",
+];
 
 /// The README's command, so that either reuses the build of the other.
 pub(super) fn native(project: &Project) -> Result<Outcome> {
@@ -45,7 +54,8 @@ pub(super) fn clippy_wasm(project: &Project) -> Result<Outcome> {
     rust::ensure_component(project, "clippy", "clippy")?;
     rust::ensure_target(project, rust::WASM)?;
     let mut cargo = project.cargo();
-    cargo.args(["clippy", "--target", rust::WASM, "--all-targets"]).args(PAGE_CRATES);
+    cargo.args(["clippy", "--target", rust::WASM, "--all-targets"]);
+    cargo.args(PAGE_CRATES.iter().flat_map(|name| ["-p", name]));
     passes(cargo.args(["--", "-D", "warnings"]))
 }
 

@@ -112,13 +112,10 @@ pub(super) fn native(project: &Project) -> Result<Outcome> {
 }
 
 pub(super) fn captions(project: &Project) -> Result<Outcome> {
-    passes(with_more_seeds(project, &["--lib"]).args([
-        "what_if",
-        "rearranged",
-        "every_caption",
-        "every_demo",
-        "--nocapture",
-    ]))
+    let what_if = ["exhaustive", "parse", "random", "repair", "runs", "worksheet", "wrapped"];
+    let mut tests = with_more_seeds(project, &["--lib", "--test", "suite"]);
+    tests.args(what_if.map(|module| format!("tests::{module}::")));
+    passes(tests.args(["what_if", "rearranged", "every_caption", "every_demo", "--nocapture"]))
 }
 
 pub(super) fn solutions(project: &Project) -> Result<Outcome> {

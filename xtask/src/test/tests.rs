@@ -84,9 +84,9 @@ fn each_ignored_test_names_a_step_that_runs_it() {
     ];
     /// These steps choose their tests by filters, which cover these places.
     const BY_FILTER: [(&str, &str); 4] = [
-        ("long-native", "sim/tests/blind"),
-        ("long-native", "sim/tests/memory.rs"),
-        ("long-captions", "sim/src/what_if"),
+        ("long-native", "sim/world/tests/blind"),
+        ("long-native", "sim/world/tests/memory.rs"),
+        ("long-captions", "sim/what-if/src"),
         ("long-interop", "tests/interop/tests/checkers.rs"),
     ];
     let root = Project::find().unwrap().root;

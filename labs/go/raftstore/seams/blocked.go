@@ -25,7 +25,7 @@ const (
 // An openCall is the outermost call that a goroutine has made of the student's handler.
 type openCall struct {
 	goroutine uint64
-	how       string // the word of Blockage in sim/src/recording/event.rs
+	how       string // the word of Blockage in sim/recording/src/recording/event.rs
 	handler   interface{}
 	begunAt   time.Time
 	isBlocked bool

@@ -1,7 +1,7 @@
 package seams
 
 // Writes one line for each Ready, with its phases in the order of the student's calls.
-// sim/src/recording/read/ready.rs has the fields.
+// sim/recording/src/recording/read/ready.rs has the fields.
 
 import "fmt"
 

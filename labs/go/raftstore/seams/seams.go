@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// A rule has the word of sim/src/recording/raftstore.rs.
+// A rule has the word of sim/recording/src/recording/raftstore.rs.
 type rule string
 
 const (

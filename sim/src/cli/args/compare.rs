@@ -1,6 +1,6 @@
 //! The arguments of `compare`.
 
-use raft_sim::timeline::comparison::SettingChange;
+use raft_world::timeline::comparison::SettingChange;
 
 use super::{RunSelection, bug};
 
@@ -35,7 +35,7 @@ fn change(text: &str) -> Result<SettingChange, String> {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::Scenario;
+    use raft_model::scenario::Scenario;
 
     use super::*;
 

@@ -7,9 +7,8 @@ use std::time::Duration;
 
 use clap::ArgGroup;
 use clap::builder::{PossibleValue, PossibleValuesParser};
+use raft_checker::driver::{Directed, all_scenarios};
 use raft_labs::FieldName;
-use raft_sim::checker::driver::Directed;
-use raft_sim::internal::all_scenarios;
 
 use super::{duration, seeds, threads};
 

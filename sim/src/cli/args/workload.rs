@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::value_parser;
-use raft_sim::timeline::workload::{CLIENTS_MAX, WorkloadKind, WorkloadSettings};
+use raft_world::timeline::workload::{CLIENTS_MAX, WorkloadKind, WorkloadSettings};
 
 use super::RunSelection;
 

@@ -7,8 +7,8 @@ use std::cmp::Reverse;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use raft_checker::verdict::{Baseline, Cause, Colour, Gap, unit_test_named};
 use raft_labs::Part;
-use raft_sim::internal::verdict::{Baseline, Cause, Gap, unit_test_named};
 use serde_json::{Value, json};
 
 use super::known::{Folder, Known, RERUNS, Reproducer};
@@ -17,7 +17,7 @@ use super::tracker::{Named, Status, Tracker};
 use crate::args::CheckArgs;
 use crate::interrupt;
 use crate::lab::{Code, Stop};
-use crate::output::{Colour, Output, counted};
+use crate::output::{Output, counted};
 use crate::summary::{Reruns, Summary};
 
 /// The reruns of all causes get a quarter of the search's time, and at least this.

@@ -6,9 +6,9 @@ use std::path::{Component, Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use raft_checker::verdict::{Failure, Gap, Verdict};
 use raft_labs::Lab;
-use raft_sim::internal::verdict::{Failure, Gap, Verdict};
-use raft_sim::sharing::csv;
+use raft_world::sharing::csv;
 use serde_json::{Value, json};
 
 use super::time_limit::{self, End};

@@ -1,7 +1,7 @@
 //! One cause, in `rustc`'s form.
 
 use raft_labs::Lab;
-use raft_sim::internal::Quote;
+use raft_recording::Quote;
 
 use crate::assertion;
 use crate::excerpt::Excerpt;

@@ -4,8 +4,8 @@ use std::fs::{self, File};
 use std::io::{BufReader, Read as _};
 use std::path::{Path, PathBuf};
 
+use raft_checker::verdict::Baseline;
 use raft_labs::Noise;
-use raft_sim::internal::verdict::Baseline;
 use serde::{Deserialize, Serialize};
 
 use super::search::Command;

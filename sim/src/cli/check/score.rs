@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use raft_checker::verdict::TestResult;
 use raft_labs::label_of;
-use raft_sim::internal::verdict::TestResult;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -85,7 +85,7 @@ impl Score {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::internal::verdict::Observation;
+    use raft_checker::verdict::Observation;
 
     use super::*;
 

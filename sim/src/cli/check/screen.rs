@@ -3,8 +3,8 @@
 //! It explains one cause: the first failed unit test, or else the worst that fails a test of the
 //! course, or else the worst. The diagnoses that this displaces come just before the screen.
 
-use raft_sim::TextStyle;
-use raft_sim::internal::verdict::{Presentation, Verdict};
+use raft_checker::verdict::{Colour, Presentation, Verdict};
+use raft_model::scenario::TextStyle;
 use serde::Serialize;
 use textwrap::core::display_width;
 
@@ -13,7 +13,7 @@ use super::score::Score;
 use crate::findings::printable;
 use crate::lab::Code;
 use crate::output::rows::{cut, wrapped};
-use crate::output::{COLUMNS, Colour, Output, counted, quoted};
+use crate::output::{COLUMNS, Output, counted, quoted};
 use crate::summary::{Conclusion, Listed, counted_causes};
 
 /// The prompt takes the last row.

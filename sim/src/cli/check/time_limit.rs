@@ -4,7 +4,7 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 use std::{env, io, thread};
 
-use raft_sim::internal::process_group;
+use raft_checker::driver::process::system as process_group;
 use tempfile::TempDir;
 
 use crate::interrupt;

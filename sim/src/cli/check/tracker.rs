@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use raft_checker::verdict::{Cause, Colour, Observation, Signature};
 use raft_labs::Lab;
-use raft_sim::internal::verdict::{Cause, Observation, Signature};
 use textwrap::core::display_width;
 
 use super::details::{in_full, short_place};
@@ -14,7 +14,7 @@ use super::search::Command;
 use crate::excerpt::Excerpt;
 use crate::findings::printable;
 use crate::output::rows::{cut, wrapped};
-use crate::output::{COLUMNS, Colour, Output, counted};
+use crate::output::{COLUMNS, Output, counted};
 use crate::summary::{Found, Listener, Outcome};
 
 /// The columns of a line of progress before the name of its cause, and those for the name.

@@ -3,13 +3,14 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use raft_sim::log_import::{self, Patterns};
-use raft_sim::{SharedRun, looks_like_link};
+use raft_checker::verdict::Colour;
+use raft_recording::log_import::{self, Patterns};
+use raft_world::sharing::{SharedRun, looks_like_link};
 
 use super::simulated;
 use crate::files;
 use crate::formats::Format;
-use crate::output::{Colour, Output};
+use crate::output::Output;
 
 /// The largest file that the page reads.
 const FILE_BYTES_MAX: u64 = 200 << 20;

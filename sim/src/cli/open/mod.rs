@@ -18,12 +18,13 @@ use std::future::ready;
 use std::net::TcpListener;
 use std::sync::Arc;
 
+use raft_checker::verdict::Colour;
 use serde_json::json;
 
 use self::site::Site;
 use crate::args::{OpenArgs, PORT};
 use crate::interrupt;
-use crate::output::{Colour, Output};
+use crate::output::Output;
 
 /// The number of ports to try if the user names none.
 const PORTS_TRIED: u16 = 20;

@@ -1,10 +1,13 @@
 //! Prepares a scenario, a link or a trace, so that the page opens it at its first broken invariant.
 
-use raft_sim::bugs::Bug;
-use raft_sim::sharing::trace::{TraceError, Verifier};
-use raft_sim::{Moment, Scenario, SharedRun, World};
+use raft_checker::verdict::Colour;
+use raft_model::scenario::{Moment, Scenario};
+use raft_world::World;
+use raft_world::bugs::Bug;
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::trace::{TraceError, Verifier};
 
-use crate::output::{Colour, Output};
+use crate::output::Output;
 
 /// The file for the page. `text` is JSON or a link. A moment or a lesson in it stays as its author
 /// chose it.

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use raft_sim::internal::without_colours;
+use raft_model::input::without_colours;
 
 /// Removes colour codes, and writes other control characters as `\u001b`. A string in JSON keeps
 /// its value that way.

@@ -5,9 +5,9 @@ use std::io::Read;
 use std::time::{Duration, Instant};
 
 use indicatif::{HumanDuration, ProgressBar, ProgressState, ProgressStyle};
-use raft_sim::internal::settled_us;
-use raft_sim::judge::{Verdict, judge, watch};
-use raft_sim::{ClusterVariant, Scenario, ScenarioError};
+use raft_model::scenario::{Scenario, ScenarioError};
+use raft_world::ClusterVariant;
+use raft_world::judge::{Verdict, judge, watch};
 
 use super::{Output, Verbosity};
 
@@ -169,7 +169,7 @@ impl Output {
         scenario: &Scenario,
         variant: ClusterVariant,
     ) -> Result<Verdict, ScenarioError> {
-        let seconds = settled_us(scenario) / 1_000_000;
+        let seconds = scenario.settled_us() / 1_000_000;
         // A run that is watched is slower.
         if !self.progress || seconds < LONG_SECONDS {
             return judge(scenario, variant);

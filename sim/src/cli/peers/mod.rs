@@ -9,22 +9,21 @@ use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use raft_checker::driver::process::Program;
+use raft_checker::driver::{Check, Directed, ReplayDifference, Run, StoredRun};
+use raft_checker::verdict::{Colour, Gap, Verdict};
 use raft_labs::ChildProgram;
-use raft_sim::PROGRAM_VERSION;
-use raft_sim::checker::driver::{Check, Directed, Program, Run, StoredRun};
-use raft_sim::internal::ReplayDifference;
-use raft_sim::internal::verdict::{Gap, Verdict};
+use raft_world::sharing::PROGRAM_VERSION;
 use serde_json::{Value, json};
 
 use self::report::{Report, printable_lines, say_lines};
 use self::script::ScriptFile;
 use crate::args::PeersArgs;
 use crate::formats::Format;
-use crate::get_go;
 use crate::lab::{Code, Stop};
-use crate::output::{Colour, Output, joined};
+use crate::output::{Output, joined};
 use crate::summary::{Conclusion, Reruns, Summary};
-use crate::{DONE, MISMATCH, files, interrupt};
+use crate::{DONE, MISMATCH, files, get_go, interrupt};
 
 /// The user's Raft, and how to run it.
 struct Subject {

@@ -3,16 +3,16 @@
 use std::path::Path;
 use std::rc::Rc;
 
-use raft_sim::checker::driver::{ChildError, Defect, Directed, Faults, Program, Run};
-use raft_sim::internal::stages::Mistake;
-use raft_sim::internal::verdict::{Cause, Verdict};
+use raft_checker::driver::process::Program;
+use raft_checker::driver::{ChildError, Defect, Directed, Faults, Mistake, Run};
+use raft_checker::verdict::{Cause, Colour, Verdict};
 use serde_json::{Value, json};
 
 use super::{Source, Subject};
 use crate::args::PeersArgs;
 use crate::excerpt::Excerpt;
 use crate::findings;
-use crate::output::{Colour, Output, Progress, counted, quoted};
+use crate::output::{Output, Progress, counted, quoted};
 use crate::summary::{Example, Group, Reported, save};
 
 /// A run of a search that has failed.

@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
-use raft_sim::checker::driver::Program;
-use raft_sim::input::text::DecodedText;
-use raft_sim::internal::stages::{CODE_BYTES_MAX, FILE, Mistake, QuickJs, Script};
+use raft_checker::driver::Mistake;
+use raft_checker::driver::javascript::{CODE_BYTES_MAX, FILE, QuickJs, Script};
+use raft_checker::driver::process::Program;
+use raft_model::input::text::DecodedText;
 use serde_json::json;
 use tempfile::TempDir;
 

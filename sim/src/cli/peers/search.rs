@@ -7,10 +7,9 @@ use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 use std::time::Instant;
 
-use raft_sim::checker::driver::{ChildError, Defect, Directed, Faults, Plan, Run};
-use raft_sim::internal::Feature;
-use raft_sim::internal::verdict::{Asked, Cause, FailedRun, Failure, Observation, Searched};
-use raft_sim::recording::Action;
+use raft_checker::driver::{ChildError, Defect, Directed, Faults, Feature, Plan, Run};
+use raft_checker::verdict::{Asked, Cause, FailedRun, Failure, Observation, Searched};
+use raft_recording::Action;
 use serde_json::{Value, json};
 
 use super::Subject;

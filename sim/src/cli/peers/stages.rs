@@ -2,17 +2,18 @@
 
 use std::ops::ControlFlow;
 
-use raft_sim::checker::driver::{ChildError, Directed, Program, Run};
-use raft_sim::internal::stages::{Outcome, StageCheck, Tally};
-use raft_sim::internal::verdict::{Failure, Gap, Verdict};
-use raft_sim::internal::{Coverage, Feature};
+use raft_checker::driver::process::Program;
+use raft_checker::driver::stages::{Outcome, StageCheck, Tally};
+use raft_checker::driver::{ChildError, Directed, Feature, Run};
+use raft_checker::verdict::{Colour, Failure, Gap, Verdict};
+use raft_recording::Coverage;
 use serde_json::json;
 
 use super::report::{Report, follow_up, printable_lines, say_slips};
 use super::script::ScriptFile;
 use super::{Source, Subject};
 use crate::args::PeersArgs;
-use crate::output::{Colour, Output, Progress, counted, joined, verdict_json};
+use crate::output::{Output, Progress, counted, joined, verdict_json};
 use crate::parallel;
 
 /// The later stages build a store.

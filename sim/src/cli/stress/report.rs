@@ -3,16 +3,16 @@
 use std::ops::Range;
 use std::rc::Rc;
 
+use raft_checker::verdict::{Cause, Colour, Signature, TestResult};
 use raft_labs::record::Clock;
-use raft_sim::internal::go_test::first_own_line;
-use raft_sim::internal::verdict::{Cause, Signature, TestResult};
+use raft_recording::go_test::first_own_line;
 use serde_json::{Value, json};
 
 use super::suite::Suite;
 use super::table::Table;
 use crate::excerpt::Excerpt;
 use crate::findings;
-use crate::output::{Colour, Output, counted};
+use crate::output::{Output, counted};
 use crate::summary::{Example, Group, Reported};
 use crate::test_run::{JudgedTest, SavedFiles};
 

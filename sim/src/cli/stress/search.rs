@@ -6,10 +6,10 @@ use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use raft_checker::verdict::{Observation, TestResult};
 use raft_labs::record::{Clock, Test};
 use raft_labs::{Error, Noise, label_of};
-use raft_sim::internal::Coverage;
-use raft_sim::internal::verdict::{Observation, TestResult};
+use raft_recording::Coverage;
 
 use super::report::{Failed, Results, Run};
 use super::suite::Suite;

@@ -1,11 +1,11 @@
 //! Counts the results of each test, and lays them out.
 
+use raft_checker::verdict::{Colour, TestResult};
 use raft_labs::record::Test;
-use raft_sim::internal::verdict::TestResult;
 use serde_json::{Value, json};
 use textwrap::core::display_width;
 
-use crate::output::{Colour, Output};
+use crate::output::Output;
 
 /// The results of one test, or of all.
 #[derive(Clone, Copy, Debug, Default)]

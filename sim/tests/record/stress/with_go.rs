@@ -30,7 +30,7 @@ fn a_gap_between_two_locks_is_found_and_its_seed_repeats_with_prints() {
 
     student.replace("raft.go", START_WITH_GAP, START);
     let mended = output(&mut student.stress("-count 8"), 0);
-    let checked = format!("14 of {}", raft_sim::Invariant::TABLE.len());
+    let checked = format!("14 of {}", raft_model::invariants::Invariant::TABLE.len());
     for part in ["no violation found", &checked, "substitute for `go test`"] {
         assert!(mended.contains(part), "{mended}");
     }

@@ -5,7 +5,7 @@ mod go_test;
 mod key_value;
 mod recorder;
 
-use raft_sim::recording::Recording;
+use raft_recording::Recording;
 
 use crate::record::commands::assert_clean;
 use crate::student::Student;
@@ -49,7 +49,7 @@ fn a_test_that_dies_of_an_apply_error_is_named_with_its_rule() {
     let recording = Recording::read(&student.recording("TestFigure83C-failed")).unwrap();
     assert!(output.contains("in commitTo, called from advanceCommit"), "{output}");
     assert!(recording.test_result().unwrap().1.starts_with("apply error: commit index="));
-    assert_eq!(recording.findings()[0].symptom, raft_sim::recording::Symptom::OldTermCommitted);
+    assert_eq!(recording.findings()[0].symptom, raft_recording::Symptom::OldTermCommitted);
 }
 
 #[test]

@@ -4,7 +4,8 @@
 
 #![cfg(target_arch = "wasm32")]
 
-use raft_sim::internal::stages::{Engine, LIMITS, Limits, do_job};
+use raft_checker::driver::javascript::{Engine, LIMITS, Limits};
+use raft_checker::driver::stages::do_job;
 use wasm_bindgen::prelude::*;
 
 #[global_allocator]
@@ -39,7 +40,7 @@ impl Engine for QuickJs {
 /// The JavaScript that each engine has evaluated.
 #[wasm_bindgen]
 pub fn runtime() -> String {
-    raft_sim::internal::stages::runtime()
+    raft_checker::driver::javascript::runtime()
 }
 
 /// The limits of each engine, as JSON.

@@ -1,5 +1,5 @@
 // The tasks of the stages. Each sentence is binding, so it needs a check, and a planted mistake in
-// `sim/tests/stages/planted.rs`. The simulator says which checks a stage has.
+// `sim/checker/tests/stages/planted.rs`. The simulator says which checks a stage has.
 
 import { say } from "./language.js";
 

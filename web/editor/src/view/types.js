@@ -69,7 +69,7 @@
  */
 
 /**
- * @typedef {object} Run See `sim/src/checker/driver/stages/shown.rs`.
+ * @typedef {object} Run See `sim/checker/src/driver/stages/shown.rs`.
  * @property {string} recording
  * @property {{ at_us: number, peer: number, starts: boolean, values: Record<string, string> }[]} fields
  * @property {Mistake[]} slips

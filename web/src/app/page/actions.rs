@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use raft_sim::Scenario;
+use raft_model::scenario::Scenario;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
@@ -11,9 +11,7 @@ use super::typing::Typing;
 use super::{App, tool_that_shows};
 use crate::i18n::language;
 use crate::model::simulation::Simulation;
-use crate::platform::build_info as release;
-use crate::platform::url;
-use crate::platform::window;
+use crate::platform::{build_info as release, url, window};
 use crate::session::launch_options::LaunchOptions;
 use crate::session::{
     DraftAction, LOGS, Notice, NoticeAction, NoticeKind, OpenOptions, PuzzleAction,

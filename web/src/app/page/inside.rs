@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use raft_sim::{Moment, World};
+use raft_model::scenario::Moment;
+use raft_world::World;
 
 use super::App;
 use crate::model::ptr_eq::PtrEq;

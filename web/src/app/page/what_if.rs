@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use raft_sim::internal::what_if::Action;
+use raft_what_if::worksheet::Action;
 use yew::prelude::*;
 
 use super::App;

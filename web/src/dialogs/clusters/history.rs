@@ -1,7 +1,7 @@
 //! The term strip of a saved cluster: a bar with one band for each term of the most up-to-date log.
 //! It helps the user to recognize the cluster.
 
-use raft_sim::World;
+use raft_world::World;
 
 /// The most terms that the strip shows. Older terms are left out.
 const TERMS_MAX: usize = 10;
@@ -58,9 +58,10 @@ fn bands(terms: &[(u64, u64)]) -> Vec<TermBand> {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::Command;
+
     use super::*;
     use crate::model::first_run::first_run;
-    use raft_sim::Command;
 
     #[test]
     fn a_run_with_two_leaders_has_two_terms() {

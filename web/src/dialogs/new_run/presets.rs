@@ -1,7 +1,7 @@
 //! The presets for a new run, which the page calls places. Each preset defines the latency and the
 //! faults.
 
-use raft_sim::{Command, DiskFault, Scenario, Settings, Span, TimedCommand};
+use raft_model::scenario::{Command, DiskFault, Scenario, Settings, Span, TimedCommand};
 
 use crate::model::first_run::first_run;
 
@@ -102,8 +102,9 @@ impl Preset {
 
 #[cfg(test)]
 mod tests {
+    use raft_world::World;
+
     use super::*;
-    use raft_sim::World;
 
     fn scenario(preset: Preset, peers: u64, seed: u64) -> Scenario {
         let commands = preset.commands(peers);

@@ -1,6 +1,6 @@
 //! The rows of the settings form, grouped by topic.
 
-use raft_sim::Settings;
+use raft_model::scenario::Settings;
 
 use super::form::{Draft, NewRunForm, Number, Problem};
 use super::units::Unit;
@@ -228,8 +228,9 @@ impl Problem {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{Reads, Scenario, Span};
+
     use super::*;
-    use raft_sim::{Reads, Scenario, Span};
 
     #[test]
     fn every_setting_of_a_scenario_is_in_a_group_and_has_words() {

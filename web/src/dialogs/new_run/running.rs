@@ -1,6 +1,6 @@
 //! The tool that changes the settings of the running cluster. It has the rows of a new run.
 
-use raft_sim::{Command, NewSettings, Scenario, Settings};
+use raft_model::scenario::{Command, NewSettings, Scenario, Settings};
 use yew::prelude::*;
 
 use super::form::{Draft, NewRunForm};

@@ -4,7 +4,7 @@ mod table;
 
 use std::rc::Rc;
 
-use raft_sim::{PROGRAM_VERSION, SharedRun};
+use raft_world::sharing::{PROGRAM_VERSION, SharedRun};
 use web_sys::{File, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 

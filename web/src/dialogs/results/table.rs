@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::sorting;
+use raft_model::sorting;
 use yew::prelude::*;
 
 use crate::i18n::Lang;

@@ -2,9 +2,9 @@
 
 use std::cell::Cell;
 
-use raft_sim::log_import;
-use raft_sim::sharing::trace::{Header, Trace, TraceError, Verifier};
-use raft_sim::{LinkError, PROGRAM_VERSION, SharedRun};
+use raft_recording::log_import;
+use raft_world::sharing::trace::{Header, Trace, TraceError, Verifier};
+use raft_world::sharing::{LinkError, PROGRAM_VERSION, SharedRun};
 use serde::Deserialize;
 use web_sys::{Blob, Element};
 
@@ -156,8 +156,10 @@ mod tests {
     use std::pin::pin;
     use std::task::{Context, Poll, Waker};
 
+    use raft_model::scenario::Scenario;
+    use raft_world::World;
+
     use super::*;
-    use raft_sim::{Scenario, World};
 
     /// Polls a future once and returns its result. Panics if the future is not ready.
     fn at_once<T>(long: impl Future<Output = T>) -> T {

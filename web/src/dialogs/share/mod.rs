@@ -8,8 +8,8 @@ mod recording;
 
 use std::rc::Rc;
 
-use raft_sim::sharing::report as export;
-use raft_sim::{Moment, SharedRun};
+use raft_model::scenario::Moment;
+use raft_world::sharing::{SharedRun, report as export};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 

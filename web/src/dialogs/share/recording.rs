@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::recording::{Action, Event};
+use raft_recording::{Action, Event};
 use yew::prelude::*;
 
 use crate::i18n::format_ms;

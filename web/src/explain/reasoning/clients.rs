@@ -1,10 +1,11 @@
 //! Explains events outside the core: clients, machines and the network.
 
 use raft_core::proto::errorpb;
-use raft_sim::{HappeningKind, World, abridged};
+use raft_model::invariants::Citation::{Figure, Paper, Thesis};
+use raft_model::scenario::abridged;
+use raft_world::{HappeningKind, World};
 
 use super::{Decider, Fact, Reasoning, Relation, Shown, fact, source_file};
-use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, Ms};
 
 const CHECK: Decider =
@@ -13,11 +14,11 @@ const PROPOSE: Decider =
     source_file("kv/src/peer/propose.rs", &[Paper("8")], "peerMsgHandler.proposeRaftCommand");
 const STALE: Decider = source_file("kv/src/proposals.rs", &[], "NotifyStaleReq");
 const SESSION: Decider = source_file("kv/src/sessions.rs", &[Paper("8"), Thesis("6.3")], "");
-const CLIENT: Decider = source_file("sim/src/world/requests.rs", &[Paper("8")], "");
+const CLIENT: Decider = source_file("sim/world/src/world/requests.rs", &[Paper("8")], "");
 const STEP: Decider = source_file("core/src/raft/step.rs", &[], "RawNode.Step");
 const START: Decider = source_file("kv/src/storage/mod.rs", &[], "NewPeerStorage, newRaft");
 const DISK: Decider = source_file(
-    "sim/src/world/disks.rs",
+    "sim/world/src/world/disks.rs",
     &[Figure(2), Thesis("3.8")],
     "PeerStorage.SaveReadyState",
 );

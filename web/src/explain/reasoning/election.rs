@@ -2,12 +2,12 @@
 
 use raft_core::rules::VoteVerdict;
 use raft_core::{Ballot, EntryId, Event, Ignored, Rejected, StateRole, VoteCount, VoteFacts};
-use raft_sim::{Happening, HappeningKind};
+use raft_model::invariants::Citation::{Figure, Paper, Thesis};
+use raft_world::{Happening, HappeningKind};
 
 use super::{
     Decider, Fact, Reasoning, Relation, Shown, Side, Voter, fact, inside, rule, source_file,
 };
-use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, capital};
 
 const TIMEOUT: Decider = rule("election_timeout", &[Paper("5.2")], "Raft.tick");

@@ -1,7 +1,7 @@
 //! The comparison behind a decision, with values that the page can draw.
 
 use raft_core::{EntryId, QuorumProgress};
-use raft_sim::World;
+use raft_world::World;
 
 use crate::i18n::{Lang, capital};
 use crate::model::entry_text::entry_text;

@@ -1,10 +1,11 @@
 //! Explains the handling and the loss of messages.
 
 use raft_core::eraftpb::{Message, MessageType};
-use raft_sim::{Happening, HappeningKind, MessageInFlight};
+use raft_model::invariants::Citation::{Paper, Thesis};
+use raft_model::network::MessageInFlight;
+use raft_world::{Happening, HappeningKind};
 
 use super::{Decider, Reasoning, rule, source_file};
-use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
 pub(super) fn delivered(
@@ -40,7 +41,7 @@ pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Reasoning {
         Some(_) => lang.fact_lost_on_the_way(),
         None => lang.fact_lost_at_the_end(),
     };
-    Reasoning::new(source_file("sim/src/network.rs", &[], ""), reason.to_owned(), Vec::new())
+    Reasoning::new(source_file("sim/model/src/network.rs", &[], ""), reason.to_owned(), Vec::new())
 }
 
 /// Returns the rule or file that handles this message type.

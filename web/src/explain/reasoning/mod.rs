@@ -13,13 +13,15 @@ mod replication;
 mod tests;
 
 use raft_core::Event;
-use raft_sim::{Happening, HappeningKind, World};
+use raft_model::invariants::Citation;
+use raft_world::{Happening, HappeningKind, World};
 
-pub(crate) use self::fact::{Fact, LogEnd, Shown, Side};
 use self::fact::{Relation, Voter, fact, reached};
-use crate::i18n::{Citation, Lang};
+use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
 use crate::model::stores::happening_by_stores;
+
+pub(crate) use self::fact::{Fact, LogEnd, Shown, Side};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Reasoning {

@@ -1,9 +1,9 @@
 //! Explains reads without a log entry.
 
 use raft_core::{Event, Ignored, ReadBasis};
+use raft_model::invariants::Citation::{Paper, Thesis};
 
 use super::{Decider, Fact, Reasoning, Relation, Shown, fact, reached, rule, source_file};
-use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
 const MAY_READ: Decider = rule("may_read", &[Paper("8"), Thesis("6.4")], "");

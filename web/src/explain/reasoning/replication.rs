@@ -1,12 +1,12 @@
 //! Explains replication: log, commits, progress, snapshots and members.
 
 use raft_core::{CommitBasis, ConfChangeError, DropReason, EntryId, Event, Ignored, Rejected};
-use raft_sim::{Happening, HappeningKind};
+use raft_model::invariants::Citation::{Figure, Paper, Thesis};
+use raft_world::{Happening, HappeningKind};
 
 use super::{
     Decider, Fact, Reasoning, Relation, Shown, Side, fact, inside, reached, rule, source_file,
 };
-use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, capital};
 
 const MATCHES: Decider = rule("log_matches", &[Paper("5.3")], "Raft.handleAppendEntries");

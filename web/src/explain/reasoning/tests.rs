@@ -7,11 +7,13 @@ use raft_core::{
     Ballot, CommitBasis, ConfChangeError, DropReason, EntryId, Event, Ignored, QuorumProgress,
     ReadBasis, Rejected, StateRole, VoteCount, VoteFacts,
 };
-use raft_sim::{Command, Happening, HappeningKind, Nemesis, NemesisSettings, Op, Scenario, World};
+use raft_model::invariants::Citation::{Figure, Paper, Thesis};
+use raft_model::scenario::nemesis::{Nemesis, NemesisSettings};
+use raft_model::scenario::{Command, Op, Scenario};
+use raft_world::{Happening, HappeningKind, World};
 
 use super::Relation::{AtLeast, AtMost, Differs, Equal, Greater, Less};
 use super::*;
-use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::Lang::En;
 
 /// Explains `event` as an event of peer 3.

@@ -3,8 +3,8 @@
 //! A *write* is a client's request. What a peer hands to its disk is a *batch*, which it *saves*.
 
 use raft_core::EntryId;
-use raft_sim::World;
-use raft_sim::internal::inside::{Marks, Phase, Reply};
+use raft_world::World;
+use raft_world::ready_loop::{Marks, Phase, Reply};
 
 use crate::i18n::{Lang, capital, say};
 use crate::model::entry_text::request_label;

@@ -5,11 +5,10 @@ mod names;
 mod recorded;
 
 use std::fmt::Display;
-
 use std::ops::RangeInclusive;
 
 use raft_core::eraftpb::{HardState, MessageType};
-use raft_sim::internal::inside::{Input, MessageSummary, Phase};
+use raft_world::ready_loop::{Input, MessageSummary, Phase};
 
 use super::{Lang, say, texts};
 

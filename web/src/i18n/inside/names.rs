@@ -1,7 +1,7 @@
 //! What each name inside a peer is for, and what last changed it.
 
-use raft_sim::World;
-use raft_sim::internal::inside::{Change, Effect, Field, Input, Phase};
+use raft_world::World;
+use raft_world::ready_loop::{Change, Effect, Field, Input, Phase};
 
 use crate::i18n::{Lang, capital, say};
 use crate::model::entry_text::request_label;

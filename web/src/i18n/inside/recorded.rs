@@ -1,8 +1,7 @@
 //! Texts of the view inside a recorded peer.
 
-use raft_sim::internal::inside::Phase;
-use raft_sim::internal::{Notation, PhaseWork, RecordedInput};
-use raft_sim::recording::{Message, State, Vote};
+use raft_recording::{Message, Notation, PhaseWork, RecordedInput, State, Vote};
+use raft_world::ready_loop::Phase;
 
 use crate::i18n::{Lang, say, texts};
 use crate::model::entry_text::command_text;

@@ -1,7 +1,7 @@
 //! The sentences in the list of outcomes.
 
 use raft_core::EntryId;
-use raft_sim::internal::{PeerReply, ReplyKind};
+use raft_world::client::{PeerReply, ReplyKind};
 
 use crate::i18n::{Lang, capital, say};
 use crate::model::narration::{Fate, Gesture, Outcome, OwnWrite};

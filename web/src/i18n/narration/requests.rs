@@ -59,7 +59,7 @@ impl Lang {
         let who = match ask.client {
             None => say!(self, "the automatic client", "自动客户端"),
             Some(0) => say!(self, "the client", "客户端"),
-            Some(raft_sim::OPERATOR) => self.operator().to_owned(),
+            Some(raft_world::OPERATOR) => self.operator().to_owned(),
             Some(_) => say!(self, "another client", "另一个客户端"),
         };
         let what = match &ask.operation {

@@ -2,8 +2,9 @@
 
 use std::cell::Cell;
 
-use raft_sim::sharing::lesson::{Check, On, PeerRole, RequestState, Sending};
-use raft_sim::{Invariant, Role};
+use raft_model::invariants::Invariant;
+use raft_model::scenario::Role;
+use raft_world::sharing::lesson::{Check, On, PeerRole, RequestState, Sending};
 
 use crate::i18n::Lang;
 

@@ -8,12 +8,13 @@ mod fields;
 
 use std::mem::discriminant;
 
-use raft_sim::Role;
-use raft_sim::sharing::lesson::{Check, Highlight, On, PeerRole, RequestState, Sending};
+use raft_model::scenario::Role;
+use raft_world::sharing::lesson::{Check, Highlight, On, PeerRole, RequestState, Sending};
 
-pub(crate) use self::fields::{FieldKind, fields, invariants};
 use crate::model::selection::Selection;
 use crate::model::simulation::Simulation;
+
+pub(crate) use self::fields::{FieldKind, fields, invariants};
 
 /// One condition of each kind in the order of the menu, filled in from the selection and the present
 /// state.
@@ -158,7 +159,7 @@ pub(crate) fn highlight(
             Highlight::Link { from: flight.from, to: flight.to }
         }
         Selection::Entry { index, term } => {
-            let has = |node: &raft_sim::Node| {
+            let has = |node: &raft_world::hardware::Node| {
                 let log = node.peer()?.raft().log();
                 (*index <= log.last_index()).then(|| log.term(*index).ok() == Some(*term))
             };

@@ -1,7 +1,8 @@
 //! Captures the commands that the user gives in the picture, and stores them in a step.
 
-use raft_sim::sharing::lesson::SolutionCommand;
-use raft_sim::{Moment, SharedRun, TimedCommand};
+use raft_model::scenario::{Moment, TimedCommand};
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::SolutionCommand;
 
 use super::LessonDraft;
 use crate::model::simulation::Simulation;

@@ -1,6 +1,7 @@
 //! Keeps the draft in localStorage, so that it survives a reload.
 
-use raft_sim::{SharedRun, from_json};
+use raft_model::input::json::from_json;
+use raft_world::sharing::SharedRun;
 
 use super::LessonDraft;
 use crate::platform::kept::KeptWork;

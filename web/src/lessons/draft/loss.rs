@@ -1,6 +1,6 @@
 //! Finds what an edit has taken from a draft, so that the page can name it and offer an Undo.
 
-use raft_sim::sharing::lesson::{Check, Step};
+use raft_world::sharing::lesson::{Check, Step};
 
 use super::LessonDraft;
 use crate::lessons::check_form;

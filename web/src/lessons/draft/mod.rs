@@ -18,16 +18,18 @@ mod texts;
 
 use std::collections::BTreeMap;
 
-use raft_sim::sharing::lesson::{Check, Highlight, Lesson as LessonContent, Step};
-use raft_sim::{Moment, Scenario, ScenarioError, SharedRun};
+use raft_model::scenario::{Moment, Scenario, ScenarioError};
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::{Check, Highlight, Lesson as LessonContent, Step};
 
-pub(crate) use self::capture::{Capture, CaptureTarget};
-pub(crate) use self::loss::has_task;
-pub(crate) use self::texts::{LessonText, labs_of_text, text_of_labs};
 use super::inside::InsideSteps;
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};
 use crate::model::first_run::first_run;
 use crate::model::simulation::Simulation;
+
+pub(crate) use self::capture::{Capture, CaptureTarget};
+pub(crate) use self::loss::has_task;
+pub(crate) use self::texts::{LessonText, labs_of_text, text_of_labs};
 
 /// The event count of a `Moment` that is defined only by its time. It is large enough to include
 /// all events up to that time.

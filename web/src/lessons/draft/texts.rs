@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_sim::sharing::lesson::{Question, QuestionTexts};
+use raft_world::sharing::lesson::{Question, QuestionTexts};
 
 use super::LessonDraft;
 use crate::i18n::Lang;

@@ -1,8 +1,8 @@
 //! What the reader's buttons and keys do. Next alone leads through a whole lesson, so that a
 //! presenter needs only a remote control.
 
-use raft_sim::Moment;
-use raft_sim::timeline::TimelineError;
+use raft_model::scenario::Moment;
+use raft_world::timeline::TimelineError;
 
 use super::{Guess, LessonPlayer};
 use crate::model::simulation::Simulation;

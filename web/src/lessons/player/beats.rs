@@ -3,8 +3,8 @@
 //! A *beat* is what one press of Next plays. A step with a reveal has two beats: the first asks for
 //! an act or a guess, and the second shows what follows. Any other step has one.
 
-use raft_sim::SharedRun;
-use raft_sim::sharing::lesson::{Lesson as LessonContent, Step};
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::{Lesson as LessonContent, Step};
 
 /// The most virtual time that the page replays at once to reach a beat.
 const REPLAY_US_MAX: u64 = 120_000_000;

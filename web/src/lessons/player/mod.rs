@@ -3,7 +3,7 @@
 //!
 //! A beat with `play_us` is timed: time runs only as long as the beat needs. The next beat
 //! continues from the end of the timed beat, and ignores what the reader has tried since.
-//! The comment on `raft_sim::sharing::lesson::Step` has the details.
+//! The comment on `raft_world::sharing::lesson::Step` has the details.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -25,18 +25,19 @@ mod texts;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use raft_sim::sharing::lesson::{Check, Lesson as LessonContent, Speed, Step};
-use raft_sim::timeline::TimelineError;
-use raft_sim::{Moment, Scenario, SharedRun};
+use raft_model::scenario::{Moment, Scenario};
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::{Check, Lesson as LessonContent, Speed, Step};
+use raft_world::timeline::TimelineError;
 
-pub(crate) use self::actions::LessonAction;
 use self::beats::{Beat, beats_of, can_replay};
-use self::position::BranchMoment;
-use self::position::ReaderPosition;
-pub(crate) use self::texts::{Prompt, QuestionView, StepView};
+use self::position::{BranchMoment, ReaderPosition};
 use super::inside::InsideSteps;
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP, Lesson};
 use crate::model::simulation::Simulation;
+
+pub(crate) use self::actions::LessonAction;
+pub(crate) use self::texts::{Prompt, QuestionView, StepView};
 
 #[derive(Clone, Copy, Debug, Default)]
 struct BeatProgress {

@@ -1,8 +1,9 @@
 //! Opens a lesson at one of its beats: for a link, for the lesson's author, or after a reload.
 
-use raft_sim::sharing::lesson::Check;
-use raft_sim::timeline::TimelineError;
-use raft_sim::{Moment, ScenarioError, SharedRun};
+use raft_model::scenario::{Moment, ScenarioError};
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::Check;
+use raft_world::timeline::TimelineError;
 
 use super::position::BranchMoment;
 use super::{BeatProgress, LessonPlayer};
@@ -24,8 +25,8 @@ impl LessonPlayer {
         is_reveal: bool,
     ) -> Result<(Self, Simulation), TimelineError> {
         let mut simulation = Simulation::new(&shared.scenario, false)?;
-        let mut player =
-            Self::of(shared).ok_or(ScenarioError::NoPlainText(raft_sim::Quantity::Title))?;
+        let mut player = Self::of(shared)
+            .ok_or(ScenarioError::NoPlainText(raft_model::scenario::Quantity::Title))?;
         let moment = player.start(&mut simulation, shared.moment)?;
         player.go_to(moment, &mut simulation)?;
         player.advance_to(player.first_beat_of(step), &mut simulation)?;

@@ -1,7 +1,7 @@
 //! The moments to which a lesson can return, and the reader's position in a link.
 
-use raft_sim::Moment;
-use raft_sim::timeline::TimelineError;
+use raft_model::scenario::Moment;
+use raft_world::timeline::TimelineError;
 
 use crate::model::simulation::Simulation;
 

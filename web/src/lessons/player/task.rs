@@ -1,7 +1,7 @@
 //! The task of a step: detects that the reader has solved it, and plays its solution.
 
-use raft_sim::sharing::lesson::{SolutionCommand, Step};
-use raft_sim::timeline::TimelineError;
+use raft_world::sharing::lesson::{SolutionCommand, Step};
+use raft_world::timeline::TimelineError;
 
 use super::LessonPlayer;
 use super::position::BranchMoment;

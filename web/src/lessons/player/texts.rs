@@ -1,7 +1,7 @@
 //! What the narrator says in the present beat, and what the reader can do, as plain data.
 
-use raft_sim::internal::inside::Phase;
-use raft_sim::sharing::lesson::{Check, Highlight, Picture, Question, Step};
+use raft_world::ready_loop::Phase;
+use raft_world::sharing::lesson::{Check, Highlight, Picture, Question, Step};
 
 use super::LessonPlayer;
 use crate::i18n::{Lang, gap_after};

@@ -1,5 +1,6 @@
-use raft_sim::sharing::lesson::{Check, Lesson as LessonContent, Step};
-use raft_sim::{Scenario, SharedRun};
+use raft_model::scenario::Scenario;
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::{Check, Lesson as LessonContent, Step};
 
 use crate::i18n::Lang;
 use crate::lessons::Lesson;

@@ -2,8 +2,9 @@
 
 use std::fs;
 
-use raft_sim::sharing::lesson::Check;
-use raft_sim::{Command, Op, from_json};
+use raft_model::input::json::from_json;
+use raft_model::scenario::{Command, Op};
+use raft_world::sharing::lesson::Check;
 use serde::Deserialize;
 
 use super::reader::Reader;

@@ -1,5 +1,6 @@
-use raft_sim::sharing::lesson::Check;
-use raft_sim::{Command, SharedRun};
+use raft_model::scenario::Command;
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::Check;
 
 use super::reader::Reader;
 use crate::i18n::Lang;
@@ -314,5 +315,5 @@ fn a_link_into_a_lesson_of_the_page_opens_where_the_reader_was() {
 #[test]
 fn a_link_into_a_lesson_names_this_version() {
     let link = Reader::open(&Lesson::story().link()).link().signed_by_somebody();
-    assert_eq!(link.origin().program.as_deref(), Some(raft_sim::PROGRAM_VERSION));
+    assert_eq!(link.origin().program.as_deref(), Some(raft_world::sharing::PROGRAM_VERSION));
 }

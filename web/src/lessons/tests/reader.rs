@@ -1,7 +1,8 @@
 //! A simulated reader who plays a lesson as on the page, but without a browser.
 
-use raft_sim::sharing::lesson::Check;
-use raft_sim::{Command, Moment, SharedRun};
+use raft_model::scenario::{Command, Moment};
+use raft_world::sharing::SharedRun;
+use raft_world::sharing::lesson::Check;
 
 use crate::lessons::{LESSON_STEP, LessonAction, LessonPlayer};
 use crate::model::simulation::Simulation;

@@ -1,7 +1,7 @@
 //! Checks that the lessons' texts are complete in both languages, are short, and use the words of
 //! the Raft paper.
 
-use raft_sim::sharing::lesson::Lesson as LessonContent;
+use raft_world::sharing::lesson::Lesson as LessonContent;
 
 use crate::i18n::Lang;
 use crate::lessons::Lesson;

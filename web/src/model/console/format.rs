@@ -1,6 +1,6 @@
 //! Writes requests and values so that the console reads them back unchanged.
 
-use raft_sim::Op;
+use raft_model::scenario::Op;
 use serde::{Deserialize, Serialize};
 
 use super::words::{ESCAPING_QUOTE, Signs, Words, starts_with_quote};

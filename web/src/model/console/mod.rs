@@ -11,11 +11,12 @@ mod rest_of_line;
 mod tests;
 mod words;
 
-use raft_sim::{Command, Op, ScenarioError};
+use raft_model::scenario::{Command, Op, ScenarioError};
 
-pub(crate) use self::format::{EditedValue, line_of, put_line, quoted};
 use self::words::{Signs, Word, Words, half_width};
 use crate::model::request_keys::keys_of;
+
+pub(crate) use self::format::{EditedValue, line_of, put_line, quoted};
 
 /// The most commands in one paste.
 pub(crate) const LINES_MAX: usize = 10_000;

@@ -1,6 +1,6 @@
 //! Reads a `put` whose words are not simply a key and a value: `put u {"a": 1}`, `put x="a b"`.
 
-use raft_sim::Op;
+use raft_model::scenario::Op;
 use serde::de::IgnoredAny;
 
 use super::words::{Words, half_width, is_option, starts_with_quote};

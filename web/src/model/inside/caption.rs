@@ -5,8 +5,9 @@ use std::ops::RangeInclusive;
 
 use raft_core::eraftpb::{Entry, MessageType};
 use raft_kv::{Engines, key_layout};
-use raft_sim::World;
-use raft_sim::internal::inside::{Input, Marks, Phase, REGION, ReadySummary, Reply};
+use raft_world::World;
+use raft_world::hardware::REGION;
+use raft_world::ready_loop::{Input, Marks, Phase, ReadySummary, Reply};
 
 use super::disk::{deleted_entries, has_write_of};
 use super::{is_own, main_reply};
@@ -189,7 +190,7 @@ impl InsideClaim {
         let unsent =
             ready.replies.iter().filter(|it| it.error.is_none() && ready.is_pending(Phase::Answer));
         let requests = unsent.filter_map(|reply| world.request(reply.request));
-        let puts = requests.filter(|it| matches!(it.op, raft_sim::Op::Put { .. }));
+        let puts = requests.filter(|it| matches!(it.op, raft_model::scenario::Op::Put { .. }));
         match puts.min_by_key(|it| !is_own(world, it.id)) {
             Some(it) => Self::ReplyLost { request: it.id, has_session: it.session.is_some() },
             None => Self::CrashedAfterSaving(ready.next_phase()),

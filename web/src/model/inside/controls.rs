@@ -3,7 +3,7 @@
 //! In the present, only *Back* and *Undo* go back in time. Whatever the user does in the past leaves
 //! the saved run, so no other button may lead there.
 
-use raft_sim::internal::inside::Phase;
+use raft_world::ready_loop::Phase;
 
 use crate::model::simulation::Simulation;
 

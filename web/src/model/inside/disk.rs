@@ -5,8 +5,9 @@ use std::ops::RangeInclusive;
 use bytes::Bytes;
 use raft_core::eraftpb::Entry;
 use raft_kv::{Engines, key_layout};
-use raft_sim::World;
-use raft_sim::internal::inside::{REGION, ReadySummary, SavedState, StateRecords};
+use raft_world::World;
+use raft_world::hardware::REGION;
+use raft_world::ready_loop::{ReadySummary, SavedState, StateRecords};
 
 use super::columns::{Cell, Columns, EntryState};
 use crate::model::fitted_text::{columns_of, fitted_pair};

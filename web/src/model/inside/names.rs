@@ -1,7 +1,7 @@
 //! The names inside a peer that "Why?" explains, and what last changed each of them.
 
-use raft_sim::World;
-use raft_sim::internal::inside::{Change, Field};
+use raft_world::World;
+use raft_world::ready_loop::{Change, Field};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Name {

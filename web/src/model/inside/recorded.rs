@@ -2,11 +2,11 @@
 
 use std::ops::RangeInclusive;
 
-use raft_sim::World;
-use raft_sim::internal::{
-    FailedAssertion, Notation, RaftstoreFinding, Reaction, RecordedInput, RecordedReady,
+use raft_recording::{
+    Action, FailedAssertion, MessageType, Notation, RaftstoreFinding, Reaction, RecordedInput,
+    RecordedPeer, RecordedReady,
 };
-use raft_sim::recording::{Action, MessageType, RecordedPeer};
+use raft_world::World;
 
 use super::columns::{Cell, Columns, EntryState};
 use crate::model::entry_text::command_text;
@@ -136,7 +136,7 @@ pub(crate) fn by_type<'a>(messages: impl Iterator<Item = (&'a MessageType, u64)>
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::recording::Recording;
+    use raft_recording::Recording;
 
     use super::*;
 

@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::Notation;
-use raft_sim::recording::Observation;
-use raft_sim::{HappeningKind, World};
+use raft_recording::{Notation, Observation};
+use raft_world::{HappeningKind, World};
 
 use super::{
     Awaited, Client, Election, Fault, Log, Membership, Message, Narration, Network, Outlook,

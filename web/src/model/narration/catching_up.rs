@@ -1,7 +1,8 @@
 //! Tells when a peer has got the committed entries that it missed while it was down or cut off.
 
 use raft_core::{CommitBasis, EntryId, Event};
-use raft_sim::{HappeningKind, MessageKind};
+use raft_model::scenario::MessageKind;
+use raft_world::HappeningKind;
 
 use super::reach::{is_awake, passes};
 use super::{Caption, Importance, Log, Report};

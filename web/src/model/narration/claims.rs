@@ -5,7 +5,8 @@ use std::sync::Arc;
 use raft_core::EntryId;
 use raft_core::eraftpb::MessageType;
 use raft_core::proto::errorpb;
-use raft_sim::{FlightFault, HappeningKind, LinkFault, Links, Op};
+use raft_model::scenario::{FlightFault, LinkFault, Links, Op};
+use raft_world::HappeningKind;
 
 use super::reach::Count;
 

@@ -6,7 +6,10 @@ use std::sync::Arc;
 use raft_core::eraftpb::MessageType;
 use raft_core::rules::VoteVerdict;
 use raft_core::{CommitBasis, Event, Ignored, Rejected, StateRole};
-use raft_sim::{Happening, HappeningKind, MessageInFlight, MessageKind, Node, World};
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::MessageKind;
+use raft_world::hardware::Node;
+use raft_world::{Happening, HappeningKind, World};
 
 use super::entries::has_bad_disk;
 use super::outlook::waits_for_slow_disk;

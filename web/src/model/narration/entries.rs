@@ -6,7 +6,10 @@ use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState};
 use raft_core::{CommitBasis, EntryId, Event, StateRole};
 use raft_kv::key_layout;
-use raft_sim::{DiskFault, HappeningKind, Node, Op, Outcome, Request, World};
+use raft_model::scenario::{DiskFault, Op, Outcome};
+use raft_world::client::Request;
+use raft_world::hardware::Node;
+use raft_world::{HappeningKind, World};
 
 use super::headline::is_entry_of;
 use super::reach::Count;

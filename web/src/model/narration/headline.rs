@@ -5,7 +5,8 @@
 //! recent. To give a reader time, [`reader`](crate::model::reader) slows the run down.
 
 use raft_core::EntryId;
-use raft_sim::{Request, World};
+use raft_world::World;
+use raft_world::client::Request;
 
 use super::{Caption, Claim, Client, Election, Importance, Log, Narration, NarrationLine};
 use crate::model::playback::PlaybackClock;

@@ -1,7 +1,7 @@
 //! How important an event of the narration is for the user.
 
 use raft_core::StateRole;
-use raft_sim::recording::{Action, Observation};
+use raft_recording::{Action, Observation};
 
 /// The importance of an event, the lowest first. Of two events in the same microsecond, the more
 /// important is the headline.

@@ -2,7 +2,9 @@
 
 use raft_core::proto::metapb::PeerRole;
 use raft_core::{Event, StateRole};
-use raft_sim::{EventKind, HappeningKind, Node, Op, World};
+use raft_model::scenario::Op;
+use raft_world::hardware::Node;
+use raft_world::{EventKind, HappeningKind, World};
 
 use super::reach::{in_order, stores};
 use super::{Caption, Importance, Membership, Report};

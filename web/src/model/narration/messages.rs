@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use raft_core::eraftpb::MessageType;
 use raft_core::{Ballot, EntryId, Event, Ignored};
-use raft_sim::{
-    EventKind, FlightFault, Happening, HappeningKind, MessageInFlight, MessageKind, World,
-};
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::{FlightFault, MessageKind};
+use raft_world::{EventKind, Happening, HappeningKind, World};
 
 use super::reach::in_order;
 use super::{Caption, Claim, Election, Envelope, Importance, Log, Message, NamedEntry, Report};

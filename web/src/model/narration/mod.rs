@@ -37,13 +37,14 @@ mod quorums;
 mod reach;
 mod requests;
 
-use crate::model::peer_label::notation_of;
-
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use raft_sim::internal::Observer;
-use raft_sim::{EventKind, Happening, HappeningKind, NextEvent, Op, Request, World};
+use raft_model::scenario::Op;
+use raft_world::client::Request;
+use raft_world::{EventKind, Happening, HappeningKind, NextEvent, Observer, World};
+
+use crate::model::peer_label::notation_of;
 
 pub use self::caption::{Caption, Claim};
 pub use self::claims::{

@@ -2,8 +2,10 @@
 //! be committed, or lost for good, although no reply has said so.
 
 use raft_core::EntryId;
-use raft_sim::internal::{PeerReply, ReplyKind};
-use raft_sim::{HappeningKind, Moment, Node, Outcome, Reply, Request, World};
+use raft_model::scenario::{Moment, Outcome, Reply};
+use raft_world::client::{PeerReply, ReplyKind, Request};
+use raft_world::hardware::Node;
+use raft_world::{HappeningKind, World};
 
 use super::entries::is_in_stored_log;
 use super::reach::in_order;

@@ -4,7 +4,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use raft_core::{Event, QuorumProgress};
-use raft_sim::{HappeningKind, MessageInFlight, World};
+use raft_model::network::MessageInFlight;
+use raft_world::{HappeningKind, World};
 
 use super::{Count, Report};
 use crate::model::stores::store_of;

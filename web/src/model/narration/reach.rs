@@ -1,7 +1,10 @@
 //! Whom a peer reaches, and whether some peers are a majority.
 
 use raft_core::QuorumProgress;
-use raft_sim::{FilterAction, MessageFilter, MessageKind, Node, World, sorting};
+use raft_model::scenario::{FilterAction, MessageFilter, MessageKind};
+use raft_model::sorting;
+use raft_world::World;
+use raft_world::hardware::Node;
 
 use crate::model::stores::store_of;
 

@@ -3,7 +3,9 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use raft_sim::{HappeningKind, Op, Outcome, Refusal, Reply, Request, World};
+use raft_model::scenario::{Op, Outcome, Refusal, Reply};
+use raft_world::client::Request;
+use raft_world::{HappeningKind, World};
 
 use super::{Ask, Caption, Claim, Client, Importance, Log, NarrationLine, Operation, Report};
 use crate::model::console::line_of;

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use raft_core::EntryId;
-use raft_sim::sorting;
+use raft_model::sorting;
 
 use super::{Replica, Replicas, Versions, is_same};
 use crate::model::stores::members;

@@ -10,13 +10,15 @@ mod versions;
 use bytes::Bytes;
 use raft_core::EntryId;
 use raft_kv::{MemEngine, key_layout};
-use raft_sim::{Node, World};
+use raft_world::World;
+use raft_world::hardware::Node;
+
+use super::key_writes::{command_of, named_write};
+use super::peer_log::{LogProgress, entries, marks, term_at};
 
 pub(crate) use self::holders::{Holders, Lag};
 pub(crate) use self::key_list::KeyList;
 pub(crate) use self::versions::Versions;
-use super::key_writes::{command_of, named_write};
-use super::peer_log::{LogProgress, entries, marks, term_at};
 
 /// The only column family that clients use.
 pub(crate) const FAMILY: &str = "default";

@@ -3,7 +3,8 @@
 use bytes::Bytes;
 use raft_core::EntryId;
 use raft_core::eraftpb::Entry;
-use raft_sim::{Outcome, Reply, World};
+use raft_model::scenario::{Outcome, Reply};
+use raft_world::World;
 use rustc_hash::FxHashMap;
 
 use super::{Replica, Replicas};

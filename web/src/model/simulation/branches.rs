@@ -4,8 +4,10 @@
 //! branch is a *side branch*, however the timeline has got there. So nothing but
 //! [`Simulation::keep_branch`] can replace saved keys.
 
-use raft_sim::timeline::{Branch, Timeline, TimelineError};
-use raft_sim::{Command, Op, Request, World};
+use raft_model::scenario::{Command, Op};
+use raft_world::World;
+use raft_world::client::Request;
+use raft_world::timeline::{Branch, Timeline, TimelineError};
 
 use super::Simulation;
 use super::request_saves::RequestSaves;
@@ -119,9 +121,9 @@ pub fn last_request_of(world: &World, client: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::timeline::random_faults;
-    use raft_sim::timeline::workload::WorkloadSettings;
-    use raft_sim::{Outcome, Reply, Scenario};
+    use raft_model::scenario::{Outcome, Reply, Scenario};
+    use raft_world::timeline::random_faults;
+    use raft_world::timeline::workload::WorkloadSettings;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Goes to the moment of an outcome, and keeps the list of outcomes there.
 
-use raft_sim::Moment;
+use raft_model::scenario::Moment;
 
 use super::Simulation;
 use crate::model::narration::{Narration, OutcomeList};

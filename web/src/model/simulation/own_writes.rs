@@ -2,7 +2,7 @@
 //!
 //! Faults do not count, and neither do the writes of a link, a lesson or a workload.
 
-use raft_sim::Command;
+use raft_model::scenario::Command;
 
 use super::Simulation;
 
@@ -69,7 +69,7 @@ impl Simulation {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::{Op, Scenario};
+    use raft_model::scenario::{Op, Scenario};
 
     use super::*;
 

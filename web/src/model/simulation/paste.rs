@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
-use raft_sim::timeline::TimelineError;
-use raft_sim::{Outcome, Reply};
+use raft_model::scenario::{Outcome, Reply};
+use raft_world::timeline::TimelineError;
 
 use super::{Simulation, last_request_of};
 use crate::model::console::NumberedCommand;
@@ -131,7 +131,9 @@ impl Simulation {
     fn send_pasted(&mut self, pasted: &NumberedCommand) -> Result<u64, TimelineError> {
         self.apply_own(std::slice::from_ref(&pasted.command))?;
         Ok(match pasted.command {
-            raft_sim::Command::Request { client, .. } => last_request_of(self.world(), client),
+            raft_model::scenario::Command::Request { client, .. } => {
+                last_request_of(self.world(), client)
+            }
             _ => 0,
         })
     }
@@ -147,7 +149,7 @@ impl Simulation {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::Scenario;
+    use raft_model::scenario::Scenario;
 
     use super::*;
     use crate::model::console::{Sender, parse};

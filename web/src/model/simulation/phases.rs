@@ -4,9 +4,10 @@
 //! before that event, and the page draws a copy from its middle. From there an ordinary command can
 //! still crash the peer at the shown place, so links and replays need nothing new.
 
-use raft_sim::internal::inside::{AtPosition, Phase, Position, crash_at_position};
-use raft_sim::timeline::TimelineError;
-use raft_sim::{Command, Moment, World};
+use raft_model::scenario::{Command, Moment};
+use raft_world::World;
+use raft_world::ready_loop::{Phase, Position};
+use raft_world::timeline::{AtPosition, TimelineError, crash_at_position};
 
 use super::Simulation;
 use crate::model::ptr_eq::PtrEq;

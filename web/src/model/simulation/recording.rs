@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::stages::LIVE_US_MAX;
-use raft_sim::internal::verdict::Verdict;
-use raft_sim::recording::{Finding, Recording};
-use raft_sim::{Moment, World};
+use raft_checker::driver::stages::LIVE_US_MAX;
+use raft_checker::verdict::Verdict;
+use raft_model::scenario::Moment;
+use raft_recording::{Finding, Recording};
+use raft_world::World;
 
 use super::{RunKind, Simulation};
 

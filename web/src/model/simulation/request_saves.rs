@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_sim::World;
+use raft_world::World;
 
 #[derive(Clone, Default)]
 pub(super) struct RequestSaves {

@@ -1,9 +1,12 @@
 //! Takes in the violations that the world does not find by itself: the judge's, and those of *Store*.
 
-use raft_sim::internal::{PlayedRun, ReportedViolation};
-use raft_sim::judge::Contradiction;
-use raft_sim::search::with_final_heal;
-use raft_sim::{Evidence, Invariant, Scenario, Violation, World};
+use raft_model::invariants::evidence::Evidence;
+use raft_model::invariants::{Invariant, Violation};
+use raft_model::scenario::Scenario;
+use raft_world::World;
+use raft_world::judge::Contradiction;
+use raft_world::search::{PlayedRun, with_final_heal};
+use raft_world::timeline::ReportedViolation;
 
 use super::{RunKind, Simulation};
 use crate::model::violations::moment_at;

@@ -1,9 +1,10 @@
 //! Tests of workloads that run frame by frame, as on the page.
 
-use raft_sim::judge::RecentHistory;
-use raft_sim::sharing::lesson::{Check, On};
-use raft_sim::timeline::workload::{REQUESTS_MAX, WorkloadKind, WorkloadSettings};
-use raft_sim::{Command, Outcome, Reply, Scenario, World};
+use raft_model::scenario::{Command, Outcome, Reply, Scenario};
+use raft_world::World;
+use raft_world::judge::RecentHistory;
+use raft_world::sharing::lesson::{Check, On};
+use raft_world::timeline::workload::{REQUESTS_MAX, WorkloadKind, WorkloadSettings};
 
 use super::Simulation;
 

@@ -1,6 +1,6 @@
 //! The calls of a waiting client to one peer.
 
-use raft_sim::internal::{CallEnd, RequestCall};
+use raft_recording::clients::{CallEnd, RequestCall};
 
 use crate::model::request_lanes::Axis;
 

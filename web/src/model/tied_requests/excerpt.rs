@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use raft_sim::internal::{LogIndexes, RequestCall, TiedRequest};
-use raft_sim::recording::{Finding, Recording, Symptom};
+use raft_recording::clients::{LogIndexes, RequestCall, TiedRequest};
+use raft_recording::{Finding, Recording, Symptom};
 
 use crate::model::request_lanes::Span;
 
@@ -130,7 +130,7 @@ impl Excerpt {
         let facts = moments.iter().zip(places);
         excerpt.facts = facts.map(|(at, request)| Fact { event: at.events, request }).collect();
         excerpt.marked_peer = recording.peer_behind(finding);
-        let band = |kind, [from, to]: [raft_sim::Moment; 2]| {
+        let band = |kind, [from, to]: [raft_model::scenario::Moment; 2]| {
             let length_us = to.at_us.saturating_sub(from.at_us);
             (from < to).then_some(Band { kind, events: [from.events, to.events], length_us })
         };

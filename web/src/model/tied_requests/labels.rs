@@ -1,7 +1,7 @@
 //! The short texts on pills and entries. They are code, and the same in each language.
 
-use raft_sim::internal::TiedRequest;
-use raft_sim::recording::{AnswerOutcome, Request, RequestOp};
+use raft_recording::clients::TiedRequest;
+use raft_recording::{AnswerOutcome, Request, RequestOp};
 
 use crate::model::entry_text::shortened;
 

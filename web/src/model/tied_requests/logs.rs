@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raft_sim::World;
-use raft_sim::recording::{RecordedPeer, RequestOp};
+use raft_recording::{RecordedPeer, RequestOp};
+use raft_world::World;
 
 use super::excerpt::{Excerpt, Shown};
 use super::{PeerRow, labels};

@@ -11,13 +11,14 @@ mod logs;
 #[cfg(test)]
 mod tests;
 
-use raft_sim::World;
-use raft_sim::recording::AnswerOutcome;
+use raft_recording::AnswerOutcome;
+use raft_world::World;
+
+use super::request_lanes::{Axis, Span, rows, signs_between};
 
 pub(crate) use self::calls::PeerCalls;
 pub(crate) use self::excerpt::{BandKind, Excerpt};
 pub(crate) use self::logs::{CellKind, LogCell, LogsView, Pointer};
-use super::request_lanes::{Axis, Span, rows, signs_between};
 
 /// A narrower drawing is on a phone.
 pub(crate) const WIDE: u32 = 440;

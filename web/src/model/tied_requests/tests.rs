@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use raft_sim::World;
-use raft_sim::internal::{CallEnd, LogIndexes};
-use raft_sim::recording::{Observation, Recording};
+use raft_recording::clients::{CallEnd, LogIndexes};
+use raft_recording::{Observation, Recording};
+use raft_world::World;
 
 use super::*;
 use crate::model::narration::Importance;
@@ -227,6 +227,6 @@ fn any_requests_fit_any_width_and_long_values_keep_their_end() {
 fn the_narration_leaves_out_the_lines_of_clients() {
     let recording = Recording::read(&Script::new().stale_read(with_value).text).unwrap();
     let actions = recording.events().iter().map(|event| event.action.clone());
-    let mut of_clients = actions.filter(|it| matches!(it, raft_sim::recording::Action::Client(_)));
+    let mut of_clients = actions.filter(|it| matches!(it, raft_recording::Action::Client(_)));
     assert!(of_clients.all(|it| Importance::of_observation(&Observation::Line(it)).is_none()));
 }

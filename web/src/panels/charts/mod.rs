@@ -4,7 +4,7 @@ mod model;
 mod numbers;
 mod plots;
 
-use raft_sim::Timeline;
+use raft_world::timeline::Timeline;
 use web_sys::Element;
 use yew::prelude::*;
 

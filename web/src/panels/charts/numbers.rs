@@ -1,7 +1,7 @@
 //! The table of the charts' data. It also has metrics that have no chart.
 
-use raft_sim::MessageKind;
-use raft_sim::timeline::Timeline;
+use raft_model::scenario::MessageKind;
+use raft_world::timeline::Timeline;
 use yew::prelude::*;
 
 use super::model::{COLUMNS, Window, to_f64};

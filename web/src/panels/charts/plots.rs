@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use raft_sim::MessageKind;
+use raft_model::scenario::MessageKind;
 use yew::prelude::*;
 
 use super::model::{COLUMNS, ChartsView, Rates, Series, to_f64};

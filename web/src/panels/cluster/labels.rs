@@ -179,7 +179,8 @@ fn store(peer: &PeerView, lang: Lang) -> String {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::{Scenario, World};
+    use raft_model::scenario::Scenario;
+    use raft_world::World;
 
     use super::*;
     use crate::model::first_run::first_run;

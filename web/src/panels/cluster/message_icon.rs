@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use raft_sim::MessageKind;
+use raft_model::scenario::MessageKind;
 use web_sys::{CanvasRenderingContext2d, Path2d};
 
 use super::geometry::text_width;

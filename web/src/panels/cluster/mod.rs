@@ -18,31 +18,29 @@ mod tooltip;
 use std::cell::Cell;
 use std::rc::Rc;
 
-use raft_sim::World;
-use raft_sim::internal::Notation;
-
+use raft_recording::Notation;
+use raft_world::World;
 use yew::prelude::*;
-
-pub(crate) use self::legend::Legend;
 
 use self::geometry::Layout;
 use self::glide::use_glide;
 use self::model::FlightView;
-pub(crate) use self::model::{ClientMessageView, PeerStatus, PeerView, StageView};
-#[cfg(all(test, target_arch = "wasm32"))]
-pub(crate) use self::moving::place_of_message;
 use self::moving::{is_drawn, moving};
 use self::network::Network;
 use self::peer::{Client, Peers};
 use self::pointer::{PointerHandlers, use_pointer};
 use self::tooltip::{MessagePlaces, use_animation_layer};
 use crate::i18n::Lang;
-
 use crate::model::ptr_eq::PtrEq;
 use crate::model::stored_keys::StoredKeys;
 use crate::model::violations::violation_peers;
 use crate::ui::{PanelProps, Selection, ShownMessages, UiAction, use_view};
 use crate::widgets::canvas::use_element_size;
+
+pub(crate) use self::legend::Legend;
+pub(crate) use self::model::{ClientMessageView, PeerStatus, PeerView, StageView};
+#[cfg(all(test, target_arch = "wasm32"))]
+pub(crate) use self::moving::place_of_message;
 
 /// With more peers, a phone gives the ring more height.
 const FEW_PEERS: usize = 5;

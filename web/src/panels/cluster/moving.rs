@@ -1,6 +1,6 @@
 //! Chooses the messages and timers that are painted, and finds their places.
 
-use raft_sim::MessageKind;
+use raft_model::scenario::MessageKind;
 
 use super::PictureProps;
 use super::animation::{Moving, MovingMessage, Timer};
@@ -142,7 +142,7 @@ pub(super) fn is_drawn(flight: &FlightView, props: &PictureProps) -> bool {
 /// Returns the position of a message in a picture of this size, for tests.
 #[cfg(all(test, target_arch = "wasm32"))]
 pub(crate) fn place_of_message(
-    world: &raft_sim::World,
+    world: &raft_world::World,
     size: (f64, f64),
     id: u64,
 ) -> Option<(f64, f64)> {

@@ -4,7 +4,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use raft_sim::{Command, LinkFault, Links};
+use raft_model::scenario::{Command, LinkFault, Links};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;

@@ -9,8 +9,8 @@ mod moment;
 use std::rc::Rc;
 
 use js_sys::{Function, Object, Promise, Reflect};
-use raft_sim::internal::stages::STAGES;
-use raft_sim::recording::Recording;
+use raft_checker::driver::stages::STAGES;
+use raft_recording::Recording;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;

@@ -1,8 +1,7 @@
 //! What the code editor hears about the shown moment: the type `Moment` of `types.js`.
 
-use raft_sim::World;
-use raft_sim::internal::Step;
-use raft_sim::recording::Recording;
+use raft_recording::{Recording, Step};
+use raft_world::World;
 
 use crate::i18n::Lang;
 use crate::model::violations::{finding_here, shown_finding};

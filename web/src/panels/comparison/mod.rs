@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use raft_sim::timeline::Timeline;
-use raft_sim::timeline::comparison::{Comparison, Divergence, SettingChange};
+use raft_world::timeline::Timeline;
+use raft_world::timeline::comparison::{Comparison, Divergence, SettingChange};
 use yew::prelude::*;
 
 use crate::i18n::{Lang, capital};

@@ -1,8 +1,8 @@
 //! The selected object: its facts on the left, its actions on the right.
 
 use raft_core::StateRole;
-use raft_sim::World;
-use raft_sim::timeline::Timeline;
+use raft_world::World;
+use raft_world::timeline::Timeline;
 use yew::prelude::*;
 
 use super::about_model::{AboutView, Stop, link};

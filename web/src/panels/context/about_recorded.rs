@@ -1,10 +1,9 @@
 //! Describes the selected object from the data of a recording.
 
 use raft_core::StateRole;
-use raft_sim::World;
-use raft_sim::internal::{Notation, PeerName};
-use raft_sim::recording::{RecordedPeer, Recording, Vote};
-use raft_sim::timeline::Timeline;
+use raft_recording::{Notation, PeerName, RecordedPeer, Recording, Vote};
+use raft_world::World;
+use raft_world::timeline::Timeline;
 
 use super::about_model::AboutView;
 use crate::i18n::Lang;

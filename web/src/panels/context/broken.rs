@@ -1,7 +1,9 @@
 //! Shows a broken invariant as the two facts that contradict each other, side by side.
 
 use raft_core::{EntryId, StateRole};
-use raft_sim::{Evidence, Invariant, World};
+use raft_model::invariants::Invariant;
+use raft_model::invariants::evidence::Evidence;
+use raft_world::World;
 use yew::prelude::*;
 
 use crate::i18n::{Lang, capital};

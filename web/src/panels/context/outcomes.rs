@@ -1,7 +1,7 @@
 //! Lists what the user's last gesture has led to. A click on a row pauses at its moment.
 
-use raft_sim::World;
-use raft_sim::timeline::random_faults::is_injected_in;
+use raft_world::World;
+use raft_world::timeline::random_faults::is_injected_in;
 use yew::prelude::*;
 
 use crate::model::entry_text::LABEL;

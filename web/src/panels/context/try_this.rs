@@ -1,13 +1,13 @@
 //! Suggests actions that the user can try, and lists what the last one has led to. While time
 //! is paused, both make room for the list of the next events.
 
-use raft_sim::timeline::random_faults::EVERY_US;
-use raft_sim::{Command, Op, World};
+use raft_model::scenario::{Command, Op};
+use raft_world::World;
+use raft_world::timeline::random_faults::EVERY_US;
 use yew::prelude::*;
 
 use super::outcomes::outcomes;
-use crate::lessons::Lesson;
-use crate::lessons::progress;
+use crate::lessons::{Lesson, progress};
 use crate::model::simulation::Simulation;
 use crate::model::suggestions::{Suggestion, next_write};
 use crate::session::SessionAction;

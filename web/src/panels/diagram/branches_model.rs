@@ -1,6 +1,6 @@
 //! The data for the tree of the timeline's branches, with one line for each branch.
 
-use raft_sim::timeline::{Branch, Timeline};
+use raft_world::timeline::{Branch, Timeline};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct BranchLine {
@@ -64,8 +64,10 @@ fn add(timeline: &Timeline, branch: &Branch, depth: usize, lines: &mut Vec<Branc
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{Command, Scenario};
+    use raft_world::World;
+
     use super::*;
-    use raft_sim::{Command, Scenario, World};
 
     #[test]
     fn branches_stand_below_the_one_that_they_grew_from() {

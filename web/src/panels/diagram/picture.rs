@@ -1,8 +1,8 @@
 //! Draws the lanes, the highlighted messages, and all labels of the diagram. There are few of these
 //! elements, so they are drawn as SVG and not on the canvas.
 
-use raft_sim::recording::STEP_US;
-use raft_sim::timeline::{Mark, MarkKind};
+use raft_recording::STEP_US;
+use raft_world::timeline::{Mark, MarkKind};
 use yew::prelude::*;
 
 use super::layout::{DiagramLayout, TOP, arrow_points, axis};

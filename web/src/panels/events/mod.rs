@@ -4,7 +4,7 @@ mod model;
 
 use std::rc::Rc;
 
-use raft_sim::internal::PeerName;
+use raft_recording::PeerName;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;

@@ -4,9 +4,12 @@ use std::rc::Rc;
 
 use raft_core::eraftpb::MessageType;
 use raft_core::{Ballot, CommitBasis, Event, Rejected, StateRole};
-use raft_sim::recording::{Action, ClientAction, Observation};
-use raft_sim::timeline::{Mark, MarkKind, Timeline};
-use raft_sim::{Happening, HappeningKind, MessageInFlight, MessageKind, World, sorting};
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::MessageKind;
+use raft_model::sorting;
+use raft_recording::{Action, ClientAction, Observation};
+use raft_world::timeline::{Mark, MarkKind, Timeline};
+use raft_world::{Happening, HappeningKind, World};
 
 use crate::i18n::Lang;
 use crate::model::narration::{Claim, Election, Fault, Importance, Log, NamedEntry, Narration};
@@ -421,8 +424,9 @@ fn of_message(flight: &MessageInFlight, sign: Icon) -> (Prominence, Topic, Icon)
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{Command, Op, Scenario};
+
     use super::*;
-    use raft_sim::{Command, Op, Scenario};
 
     fn timeline() -> Timeline {
         let mut world = World::new(&Scenario::new(1)).unwrap();

@@ -1,6 +1,6 @@
 //! The list of active faults, with buttons that heal them.
 
-use raft_sim::Command;
+use raft_model::scenario::Command;
 use yew::prelude::*;
 
 use super::broken_model::{Broken, BrokenThing, broken_now};

@@ -1,9 +1,10 @@
 //! Finds the active faults, and the commands that heal them.
 
-use raft_sim::{
+use raft_model::scenario::{
     ActiveFilter, ClientFault, ClockFault, Command, DiskFault, LinkFault, LinkState, Links,
-    ProcessFault, Span, World,
+    ProcessFault, Span,
 };
+use raft_world::World;
 
 use crate::explain::available_actions::mend_directions;
 use crate::i18n::Lang;
@@ -254,7 +255,7 @@ fn held_messages(all: &mut Vec<Broken>, world: &World, lang: Lang) {
     let is_clogged = |from: u64, to: u64| world.link(from, to).is_some_and(|link| link.clogged);
     let held = world.flights().filter(|flight| flight.held);
     let single = held.filter(|flight| !by_filter(flight.id) && !is_clogged(flight.from, flight.to));
-    let release = |id| Command::Flight { id, fault: raft_sim::FlightFault::Release };
+    let release = |id| Command::Flight { id, fault: raft_model::scenario::FlightFault::Release };
     let heal: Vec<Command> = single.map(|flight| release(flight.id)).collect();
     if !heal.is_empty() {
         add(all, BrokenThing::Messages, lang.messages_are_held(heal.len()), heal);
@@ -263,8 +264,11 @@ fn held_messages(all: &mut Vec<Broken>, world: &World, lang: Lang) {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{
+        CrashPoint, FilterAction, FlightFault, MessageFilter, MessageKind, Scenario,
+    };
+
     use super::*;
-    use raft_sim::{CrashPoint, FilterAction, FlightFault, MessageFilter, MessageKind, Scenario};
 
     fn world() -> World {
         let mut world = World::new(&Scenario::new(1)).unwrap();

@@ -1,6 +1,8 @@
 //! The connectivity between peers, as a table and as six well-known network shapes.
 
-use raft_sim::{Command, LinkFault, Links, World, sorting};
+use raft_model::scenario::{Command, LinkFault, Links};
+use raft_model::sorting;
+use raft_world::World;
 
 use crate::explain::available_actions::{mend_direction, mend_directions};
 use crate::i18n::Lang;
@@ -208,8 +210,9 @@ impl NetworkShape {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::Scenario;
+
     use super::*;
-    use raft_sim::Scenario;
 
     fn world(peers: u64) -> World {
         let mut world = World::new(&Scenario { peers, ..Scenario::new(1) }).unwrap();

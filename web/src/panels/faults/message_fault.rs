@@ -1,7 +1,7 @@
 //! The phrase with drop-down lists in which the user composes a message fault, such as dropping
 //! or delaying messages.
 
-use raft_sim::MessageKind;
+use raft_model::scenario::MessageKind;
 use yew::prelude::*;
 
 use super::message_fault_model::{Effect, FaultPart, Kind, MessageFault, Share};

@@ -1,7 +1,7 @@
 //! The message fault that the user composes, such as "Drop every vote from
 //! anybody to peer 3 for 2 s".
 
-use raft_sim::{
+use raft_model::scenario::{
     ClientFault, Command, FilterAction, LinkFault, Links, MessageFilter, MessageKind, Span,
 };
 

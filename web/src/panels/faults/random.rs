@@ -1,6 +1,6 @@
 //! The sentence that starts and stops random faults.
 
-use raft_sim::timeline::random_faults::{self, EVERY_US, FAULTS_MAX};
+use raft_world::timeline::random_faults::{self, EVERY_US, FAULTS_MAX};
 use yew::prelude::*;
 
 use crate::session::SessionAction;

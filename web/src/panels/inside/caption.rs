@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::bugs::MinimalScenario;
+use raft_world::bugs::MinimalScenario;
 use yew::prelude::*;
 
 use crate::explain::InsideQuestion;

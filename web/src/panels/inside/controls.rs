@@ -1,7 +1,7 @@
 //! The buttons that step through a `Ready`, and that crash and restart its peer.
 
-use raft_sim::internal::inside::Phase;
-use raft_sim::{Command, Op};
+use raft_model::scenario::{Command, Op};
+use raft_world::ready_loop::Phase;
 use yew::prelude::*;
 
 use crate::model::inside::InsideView;

@@ -22,7 +22,7 @@ mod rows;
 mod state;
 
 use raft_core::StateRole;
-use raft_sim::internal::inside::Input;
+use raft_world::ready_loop::Input;
 use yew::prelude::*;
 
 use self::controls::{Controls, use_controls};
@@ -71,7 +71,7 @@ pub(crate) struct InLessonProps {
     pub(crate) panel: PanelProps,
     pub(crate) peer: u64,
     /// The world at the phase that the step names, if it names one.
-    pub(crate) world: Option<PtrEq<raft_sim::World>>,
+    pub(crate) world: Option<PtrEq<raft_world::World>>,
 }
 
 /// The picture without buttons.

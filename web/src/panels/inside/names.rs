@@ -1,6 +1,6 @@
 //! Names that explain themselves. One listener serves all names of a picture.
 
-use raft_sim::internal::inside::Phase;
+use raft_world::ready_loop::Phase;
 use web_sys::Element;
 use yew::prelude::*;
 

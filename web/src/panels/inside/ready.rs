@@ -1,7 +1,7 @@
 //! The phases of a `Ready`, and the cursor between them.
 
 use raft_core::eraftpb::HardState;
-use raft_sim::internal::inside::{MessageSummary, Phase, ReadySummary, StateRecords};
+use raft_world::ready_loop::{MessageSummary, Phase, ReadySummary, StateRecords};
 use yew::prelude::*;
 
 use super::names::name;

@@ -2,8 +2,7 @@
 
 use raft_core::StateRole;
 use raft_core::eraftpb::HardState;
-use raft_sim::internal::RecordedDisk;
-use raft_sim::recording::RecordedPeer;
+use raft_recording::{RecordedDisk, RecordedPeer};
 use yew::prelude::*;
 
 use super::names::on_name;

@@ -1,6 +1,6 @@
 //! What a recorded peer did: the phases of its `Ready`, or else what it sent and applied.
 
-use raft_sim::internal::{Notation, PhaseWork, RecordedPhase, RecordedReady};
+use raft_recording::{Notation, PhaseWork, RecordedPhase, RecordedReady};
 use yew::prelude::*;
 
 use crate::i18n::Lang;

@@ -1,6 +1,6 @@
 //! The memory and the disk of a peer.
 
-use raft_sim::internal::inside::SavedState;
+use raft_world::ready_loop::SavedState;
 use yew::prelude::*;
 
 use super::names::name;

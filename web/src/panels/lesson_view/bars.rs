@@ -21,7 +21,7 @@ pub(super) fn head(view: &StepView, props: &LessonViewProps) -> Html {
         false => (UiAction::LeaveLesson { is_finished: false }, lang.leave_lesson()),
     };
     // A cluster that stands for plain servers would only confuse in the playground.
-    let can_explore = view.picture != raft_sim::sharing::lesson::Picture::Plain;
+    let can_explore = view.picture != raft_world::sharing::lesson::Picture::Plain;
     html! {
         <header class="lesson-head">
             <h1>{ logo() }<span>{ title }</span></h1>

@@ -1,7 +1,7 @@
 //! Which peers use which configuration, in a lesson whose members change.
 
 use raft_core::StateRole;
-use raft_sim::World;
+use raft_world::World;
 use yew::prelude::*;
 
 use crate::i18n::Lang;
@@ -37,7 +37,7 @@ fn configuration(world: &World, [old, new]: &Voters, users: &[u64], lang: Lang) 
     let row = |name: &'static str, voters: &[u64]| {
         let mut stores: Vec<_> =
             voters.iter().map(|&id| (store_of(world, id), says_yes(id))).collect();
-        raft_sim::sorting::sort_by_key(&mut stores, |(store, _)| *store);
+        raft_model::sorting::sort_by_key(&mut stores, |(store, _)| *store);
         let votes = stores.iter().filter(|(_, yes)| *yes).count();
         html! {
             <p>

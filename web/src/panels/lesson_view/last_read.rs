@@ -1,6 +1,7 @@
 //! What the client has read, and from whom. Neither the ring nor the logs show a value.
 
-use raft_sim::{Op, Outcome, World};
+use raft_model::scenario::{Op, Outcome};
+use raft_world::World;
 use yew::prelude::*;
 
 use crate::i18n::Lang;

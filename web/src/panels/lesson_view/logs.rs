@@ -2,8 +2,8 @@
 //! ring, and a cut of the network runs between the rows.
 
 use raft_core::StateRole;
-use raft_sim::World;
-use raft_sim::sharing::lesson::Highlight;
+use raft_world::World;
+use raft_world::sharing::lesson::Highlight;
 use yew::prelude::*;
 
 use super::last_read::last_read;

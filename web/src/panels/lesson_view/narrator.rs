@@ -1,6 +1,6 @@
 //! The narrator of a lesson: its text, and the act or the answers that the reader can choose.
 
-use raft_sim::sharing::lesson::Picture;
+use raft_world::sharing::lesson::Picture;
 use yew::prelude::*;
 
 use super::words::marked_text;

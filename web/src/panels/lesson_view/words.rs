@@ -1,7 +1,8 @@
 //! Draws the words of a text like the things that they name, as these are now.
 
 use raft_core::StateRole;
-use raft_sim::{Op, World};
+use raft_model::scenario::Op;
+use raft_world::World;
 use yew::prelude::*;
 
 use crate::lessons::words::{Thing, pieces};

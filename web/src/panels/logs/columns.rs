@@ -1,6 +1,6 @@
 //! The width of the logs' columns. Long commands get fewer and wider ones.
 
-use raft_sim::World;
+use raft_world::World;
 
 use super::model::LogView;
 use crate::model::fitted_text::columns_of;

@@ -6,9 +6,7 @@ mod entries;
 mod model;
 mod recorded;
 
-pub(crate) use self::model::{Cell, LogRow, LogView};
-
-use raft_sim::internal::PeerName;
+use raft_recording::PeerName;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -16,6 +14,7 @@ use yew::prelude::*;
 use self::columns::fitted_view;
 use self::entries::Entries;
 use self::model::Copies;
+pub(crate) use self::model::{Cell, LogRow, LogView};
 use crate::i18n::Lang;
 use crate::model::peer_label::{hidden_number, peer_label};
 use crate::model::ptr_eq::PtrEq;

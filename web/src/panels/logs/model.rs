@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use raft_core::StateRole;
 use raft_core::eraftpb::Entry;
-use raft_sim::internal::PeerName;
-use raft_sim::{Node, World};
+use raft_recording::PeerName;
+use raft_world::World;
+use raft_world::hardware::Node;
 
 use super::recorded;
 use crate::model::entry_text::{CARD, entry_text_within};
@@ -248,8 +249,9 @@ fn cells(
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{Command, Op, Scenario};
+
     use super::*;
-    use raft_sim::{Command, Op, Scenario};
 
     const COLUMNS: u64 = 16;
 
@@ -334,8 +336,8 @@ mod tests {
 
     #[test]
     fn a_broken_invariant_marks_its_peers_and_its_entry() {
-        let broken = raft_sim::bugs::ZOO.iter().find_map(|bug| {
-            let scenario = raft_sim::bugs::MinimalScenario::of(bug.id)?.scenario();
+        let broken = raft_world::bugs::ZOO.iter().find_map(|bug| {
+            let scenario = raft_world::bugs::MinimalScenario::of(bug.id)?.scenario();
             let mut world = World::new(&scenario).ok()?;
             world.run_until(10_000_000);
             Some((world.violation()?.entry?.index, world))

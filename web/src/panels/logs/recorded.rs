@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::recording::RecordedPeer;
+use raft_recording::RecordedPeer;
 
 use super::model::Cell;
 use crate::model::entry_text::command_text;

@@ -1,6 +1,6 @@
 //! The history strip, and the cursor that marks the current time on it.
 
-use raft_sim::Moment;
+use raft_model::scenario::Moment;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The data of the history strip, which shows the whole run: a coloured band for each leadership,
 //! and signs for important events.
 
-use raft_sim::timeline::{Mark, MarkKind, Timeline};
+use raft_world::timeline::{Mark, MarkKind, Timeline};
 
 use super::signs::{Sign, of_commands, of_mark, with_room};
 use crate::model::violations::ChecksView;
@@ -173,9 +173,11 @@ fn strip_length_us(history_us: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{Command, LinkFault, Links, Op, Scenario};
+    use raft_world::World;
+
     use super::*;
     use crate::widgets::icon::Icon;
-    use raft_sim::{Command, LinkFault, Links, Op, Scenario, World};
 
     fn strip_of(timeline: &Timeline) -> StripView {
         StripView::between(timeline, ends(timeline), &[])

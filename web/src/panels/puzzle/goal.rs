@@ -1,6 +1,6 @@
 //! The first stage of a puzzle: its goal, the reader's moves, and the hints.
 
-use raft_sim::{Command, Op};
+use raft_model::scenario::{Command, Op};
 use yew::prelude::*;
 
 use super::does;

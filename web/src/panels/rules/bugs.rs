@@ -1,8 +1,8 @@
 //! The list of known bugs, each of which breaks an invariant. The user can open a short run that
 //! shows a bug, or restart the current run with the bug.
 
-use raft_sim::bugs::MinimalScenario;
-use raft_sim::sorting;
+use raft_model::sorting;
+use raft_world::bugs::MinimalScenario;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -3,10 +3,10 @@
 
 use std::rc::Rc;
 
-use raft_sim::bugs::ZOO;
-use raft_sim::internal::{CheckTiming, InvariantGroup, InvariantRow};
-use raft_sim::search::RunVerdict;
-use raft_sim::{Invariant, Violation, World};
+use raft_model::invariants::{CheckTiming, Invariant, InvariantGroup, InvariantRow, Violation};
+use raft_world::World;
+use raft_world::bugs::ZOO;
+use raft_world::search::RunVerdict;
 use yew::prelude::*;
 
 use super::model::{InvariantLine, InvariantList, ViolationView, group_name};

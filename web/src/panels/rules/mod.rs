@@ -9,8 +9,8 @@ mod search_model;
 
 use std::rc::Rc;
 
-use raft_sim::Scenario;
-use raft_sim::timeline::TimelineError;
+use raft_model::scenario::Scenario;
+use raft_world::timeline::TimelineError;
 use yew::prelude::*;
 
 use crate::session::Session;

@@ -1,8 +1,8 @@
 //! The data of the list of invariants, and of the list of bugs.
 
-use raft_sim::bugs::{self, Bug, Implementation};
-use raft_sim::internal::InvariantGroup;
-use raft_sim::{Invariant, Moment, Settings, Violation};
+use raft_model::invariants::{Invariant, InvariantGroup, Violation};
+use raft_model::scenario::{Moment, Settings};
+use raft_world::bugs::{self, Bug, Implementation};
 
 use crate::i18n::Lang;
 use crate::model::violations::{Breach, ChecksView, InvariantState, Status, in_stores, peers_of};

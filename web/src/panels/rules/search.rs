@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use raft_sim::bugs::ZOO;
-use raft_sim::search::{BugSearchSettings, FailingRun, ShrunkRun};
+use raft_world::bugs::ZOO;
+use raft_world::search::{BugSearchSettings, FailingRun, ShrunkRun};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The choices for the search settings, and the data for drawing the search's progress.
 
-use raft_sim::FaultClass;
-use raft_sim::search::BugSearchSettings;
+use raft_model::scenario::nemesis::FaultClass;
+use raft_world::search::BugSearchSettings;
 
 use crate::i18n::Lang;
 use crate::model::search_progress::{SearchProgress, SearchStage};
@@ -162,8 +162,9 @@ pub(super) fn bars(sizes: &[usize]) -> Vec<usize> {
 
 #[cfg(test)]
 mod tests {
+    use raft_world::search::{BugSearch, SearchStep, SearchTotals};
+
     use super::*;
-    use raft_sim::search::{BugSearch, SearchStep, SearchTotals};
 
     fn progress(seeds: u64, done: u64) -> SearchProgress {
         let mut progress = SearchProgress::new(BugSearchSettings { seeds, ..usual_settings() });

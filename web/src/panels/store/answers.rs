@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
-use raft_sim::Request;
-use raft_sim::judge::{Contradiction, Linearizability, RecentHistory};
+use raft_world::client::Request;
+use raft_world::judge::{Contradiction, Linearizability, RecentHistory};
 use yew::prelude::*;
 
 use super::answers_model::{

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use raft_sim::judge::Linearizability;
-use raft_sim::timeline::{MarkKind, Timeline};
-use raft_sim::{Op, Outcome, Reply, Request};
+use raft_model::scenario::{Op, Outcome, Reply};
+use raft_world::client::Request;
+use raft_world::judge::Linearizability;
+use raft_world::timeline::{MarkKind, Timeline};
 
 use super::reply_text::RequestState;
 use crate::model::fitted_text::{fitted_pair, fitted_value};
@@ -278,9 +279,10 @@ impl Attempts {
 
 #[cfg(test)]
 mod tests {
+    use raft_model::scenario::{ClientFault, Command, Scenario};
+    use raft_world::judge::RecentHistory;
+
     use super::*;
-    use raft_sim::judge::RecentHistory;
-    use raft_sim::{ClientFault, Command, Scenario};
 
     const WIDTH: u32 = 580;
 

@@ -1,7 +1,7 @@
 //! Draws the rows of the table. An empty row of the right height stands for those out of sight.
 
 use bytes::Bytes;
-use raft_sim::Reply;
+use raft_model::scenario::Reply;
 use yew::prelude::*;
 
 use super::key_editor::KeyEditor;

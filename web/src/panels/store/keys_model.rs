@@ -3,7 +3,8 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use raft_sim::{World, sorting};
+use raft_model::sorting;
+use raft_world::World;
 
 use crate::model::console::put_line;
 use crate::model::fitted_text::columns_of;

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use raft_core::EntryId;
-use raft_sim::{Command, Op, Reply};
+use raft_model::scenario::{Command, Op, Reply};
 use yew::prelude::*;
 
 use super::keys_model::{KeyLine, present_value, text};

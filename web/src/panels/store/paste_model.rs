@@ -1,7 +1,7 @@
 //! The one line of the console that stands for all commands of a long paste. The commands of a
 //! short one are listed as if they had been typed, so its line only says that some have not run.
 
-use raft_sim::Request;
+use raft_world::client::Request;
 
 use super::reply_text::{RequestState, result};
 use crate::i18n::Lang;

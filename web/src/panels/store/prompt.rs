@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use raft_sim::timeline::workload::CLIENTS_MAX;
+use raft_world::timeline::workload::CLIENTS_MAX;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::{LogIndexes, TiedRequest};
-use raft_sim::recording::{Content, Recording};
+use raft_recording::clients::{LogIndexes, TiedRequest};
+use raft_recording::{Content, Recording};
 use yew::prelude::*;
 
 use crate::i18n::{Lang, capital};

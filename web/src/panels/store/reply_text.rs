@@ -1,6 +1,8 @@
 //! The state of a request, and the words for it and its reply.
 
-use raft_sim::{OPERATOR, Op, Outcome, Reply, Request};
+use raft_model::scenario::{Op, Outcome, Reply};
+use raft_world::OPERATOR;
+use raft_world::client::Request;
 
 use crate::i18n::Lang;
 use crate::model::console::line_of;

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use raft_core::EntryId;
-use raft_sim::Outcome;
+use raft_model::scenario::Outcome;
 use yew::prelude::*;
 
 use super::open_key::entry_link;

@@ -1,6 +1,6 @@
 //! Sends what the user has typed. After an error, the caller keeps the text.
 
-use raft_sim::timeline::TimelineError;
+use raft_world::timeline::TimelineError;
 
 use crate::i18n::capital;
 use crate::session::SessionAction;

@@ -15,7 +15,7 @@ const KEPT: &str = "raft-playground-unsent";
 
 thread_local! {
     static UNSENT: RefCell<Unsent> = RefCell::new(
-        Kept::ForThisTab.get(KEPT).and_then(|text| raft_sim::from_json(&text).ok()).unwrap_or_default(),
+        Kept::ForThisTab.get(KEPT).and_then(|text| raft_model::input::json::from_json(&text).ok()).unwrap_or_default(),
     );
     static RESTORATIONS: Cell<u64> = const { Cell::new(0) };
 }

@@ -1,7 +1,7 @@
 //! Checks periodically during the run that the answers so far are linearizable.
 
-use raft_sim::judge::{Linearizability, RecentHistory};
-use raft_sim::{Invariant, Violation};
+use raft_model::invariants::{Invariant, Violation};
+use raft_world::judge::{Linearizability, RecentHistory};
 use yew::prelude::*;
 
 use crate::model::ptr_eq::PtrEq;

@@ -1,6 +1,6 @@
 //! The four questions. A phone shows one at a time.
 
-use raft_sim::internal::what_if::{Action, Card, View};
+use raft_what_if::worksheet::{Action, Card, View};
 use yew::prelude::*;
 
 use super::{button, hint, judged, sends};

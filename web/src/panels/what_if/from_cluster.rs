@@ -1,7 +1,8 @@
 //! Takes the logs of the playground.
 
-use raft_sim::World;
-use raft_sim::internal::what_if::{Action, ENTRIES_MAX};
+use raft_what_if::ENTRIES_MAX;
+use raft_what_if::worksheet::Action;
+use raft_world::World;
 
 use crate::model::stores::voting_members;
 use crate::panels::logs::{LogRow, LogView};

@@ -7,7 +7,7 @@ mod table;
 
 use std::rc::Rc;
 
-use raft_sim::internal::what_if::{Action, FIGURE_7, FIGURE_8, View};
+use raft_what_if::worksheet::{Action, FIGURE_7, FIGURE_8, View};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

@@ -1,6 +1,7 @@
 //! The round trips by which one leader repairs one follower.
 
-use raft_sim::internal::what_if::{Action, RepairTable, RepairView, View};
+use raft_what_if::repair::RepairTable;
+use raft_what_if::worksheet::{Action, RepairView, View};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 

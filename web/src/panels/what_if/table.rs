@@ -1,6 +1,7 @@
 //! The logs as cells, each row with its answer.
 
-use raft_sim::internal::what_if::{Action, ENTRIES_MAX, EntryMark, Row, View};
+use raft_what_if::ENTRIES_MAX;
+use raft_what_if::worksheet::{Action, EntryMark, Row, View};
 use yew::prelude::*;
 
 use super::{judged, sends};

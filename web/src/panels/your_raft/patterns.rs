@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
-use raft_sim::internal::{draft_pattern, with_mark_in, without_colours};
-use raft_sim::log_import::{LineMeaning, Patterns};
+use raft_model::input::without_colours;
+use raft_recording::log_import::{LineMeaning, Patterns, draft_pattern, with_mark_in};
 use yew::prelude::*;
 
 use super::{YourRaftContext, area_of, button, manual_link, text_area};

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use raft_sim::internal::verdict::Failure;
-use raft_sim::internal::{Run, runs_in};
-use raft_sim::log_import::{self, Patterns};
-use raft_sim::recording::Recording;
-use raft_sim::{Moment, SharedRun};
+use raft_checker::verdict::Failure;
+use raft_model::scenario::Moment;
+use raft_recording::Recording;
+use raft_recording::log_import::{self, Patterns, Run, runs_in};
+use raft_world::sharing::SharedRun;
 use web_sys::{Blob, File};
 
 use super::notice::{RecordingNotice, Refusal};

@@ -13,16 +13,17 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raft_sim::recording::Recording;
-use raft_sim::{Moment, TextStyle};
+use raft_model::scenario::{Moment, TextStyle};
+use raft_recording::Recording;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 
-pub(crate) use self::notice::RecordingNotice;
 use self::plain_log::{PatternStorage, PlainLog};
 use super::{NoticeKind, Session};
 use crate::model::simulation::Simulation;
 use crate::storage::StoredRecording;
+
+pub(crate) use self::notice::RecordingNotice;
 
 /// View settings of a URL: the id of a recording, and the moment as `events-microseconds`.
 const RECORDING: &str = "recording";

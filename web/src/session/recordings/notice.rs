@@ -1,6 +1,6 @@
 //! Notices about recordings and their files.
 
-use raft_sim::recording::{Problem, RecordingError};
+use raft_recording::{Problem, RecordingError};
 
 use crate::i18n::Lang;
 use crate::platform::files::ReadError;

@@ -3,8 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use raft_sim::internal::{is_proposal_comment, propose_patterns};
-use raft_sim::log_import::{LineMeaning, Patterns};
+use raft_recording::log_import::{LineMeaning, Patterns, is_proposal_comment, propose_patterns};
 
 use super::Session;
 use super::files::{TextFile, borrowed};

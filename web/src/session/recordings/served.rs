@@ -42,7 +42,8 @@ async fn load(key: &str) -> Option<(Vec<File>, bool)> {
     }
     let list = files::fetch(&format!("files/{key}/list")).await?;
     let list = files::read(&list, LIST_BYTES_MAX).await.ok()?;
-    let List { names, plays_log } = raft_sim::from_json(str::from_utf8(&list).ok()?).ok()?;
+    let List { names, plays_log } =
+        raft_model::input::json::from_json(str::from_utf8(&list).ok()?).ok()?;
     let mut loaded = Vec::new();
     for (position, name) in names.iter().enumerate() {
         let content = files::fetch(&format!("files/{key}/{position}")).await?;

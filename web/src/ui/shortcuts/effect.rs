@@ -2,8 +2,10 @@
 //! cluster.
 
 use raft_core::StateRole;
-use raft_sim::timeline::TimelineError;
-use raft_sim::{ClockFault, Command, FlightFault, Op, World, sorting};
+use raft_model::scenario::{ClockFault, Command, FlightFault, Op};
+use raft_model::sorting;
+use raft_world::World;
+use raft_world::timeline::TimelineError;
 
 use super::ShortcutAction;
 use crate::explain::available_actions::COPY_DELAY_US;

@@ -3,8 +3,10 @@
 use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState};
 use raft_kv::key_layout;
-use raft_sim::internal::inside::{Effect, MessageSummary, Phase, REGION, Reply};
-use raft_sim::{Node, Op, World};
+use raft_model::scenario::Op;
+use raft_world::World;
+use raft_world::hardware::{Node, REGION};
+use raft_world::ready_loop::{Effect, MessageSummary, Phase, Reply};
 
 use crate::model::entry_text::{entry_text, entry_text_within};
 use crate::model::inside::InsideView;
@@ -133,7 +135,9 @@ pub(super) fn holds(claim: &InsideClaim, view: &InsideView, world: &World) -> bo
         WillReply(reply) => waits(reply.request),
         Replied(reply) => {
             !waits(reply.request)
-                || world.request(reply.request).is_none_or(raft_sim::Request::may_come_twice)
+                || world
+                    .request(reply.request)
+                    .is_none_or(raft_world::client::Request::may_come_twice)
         }
         NotAdvanced(marks) => ready.applied.as_ref().is_none_or(|it| marks.applied < *it.end()),
         SendsSnapshot { index, .. } => *index <= log.unwrap().committed(),

@@ -5,8 +5,9 @@ mod claims;
 
 use std::collections::BTreeSet;
 
-use raft_sim::internal::inside::{Phase, Position};
-use raft_sim::{Scenario, World};
+use raft_model::scenario::Scenario;
+use raft_world::World;
+use raft_world::ready_loop::{Phase, Position};
 
 use crate::i18n::Lang;
 use crate::model::first_run::first_run;

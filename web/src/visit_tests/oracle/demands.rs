@@ -2,7 +2,9 @@
 
 use raft_core::eraftpb::MessageType;
 use raft_core::{EntryId, StateRole};
-use raft_sim::{DiskFault, EventKind, HappeningKind, MessageInFlight};
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::DiskFault;
+use raft_world::{EventKind, HappeningKind};
 
 use super::Oracle;
 use super::past::content;
@@ -34,7 +36,7 @@ impl Oracle {
             return demands;
         }
         demands.extend(self.now.keys().filter_map(|peer| self.demand_of_role(*peer, told)));
-        let is_watched = |id| self.world.request(id).is_some_and(|it| (super::is_user(it.client) || it.is_regular()) && it.op != raft_sim::Op::OpenSession);
+        let is_watched = |id| self.world.request(id).is_some_and(|it| (super::is_user(it.client) || it.is_regular()) && it.op != raft_model::scenario::Op::OpenSession);
         demands.extend(self.happenings.iter().filter_map(|happening| match *happening {
             HappeningKind::Unanswered { request, .. } if is_watched(request) => Some(("a retry", tells!(told, Claim::Client(Client::Retries { .. }), Claim::Client(Client::NoReply { .. })))),
             HappeningKind::Ended { request, .. } if is_watched(request) => Some(("the end of a request", tells!(told, Claim::Client(_)))),
@@ -61,16 +63,16 @@ impl Oracle {
         if self.now.iter().any(|(peer, now)| now.leads() && !self.before[peer].leads()) {
             demands.push(("a new leader is the headline", is_new));
         }
-        let own = self.world.requests().rfind(|it| super::is_user(it.client) && it.op != raft_sim::Op::OpenSession);
+        let own = self.world.requests().rfind(|it| super::is_user(it.client) && it.op != raft_model::scenario::Op::OpenSession);
         let Some(open) = own.filter(|it| it.outcome.is_none()) else { return demands };
         let is_of_others = match &caption.what {
             Claim::Client(_) | Claim::Log(Log::Safe { .. } | Log::Commits { .. } | Log::Waits { .. } | Log::Drops { .. }) => !caption.what.is_about(open),
             _ => false,
         };
         // A message that the user has touched is told whatever it does.
-        let has_meddled = self.commands().any(|it| matches!(it, raft_sim::Command::Flight { .. }));
+        let has_meddled = self.commands().any(|it| matches!(it, raft_model::scenario::Command::Flight { .. }));
         demands.push(("the open request is the subject", !is_of_others || has_meddled));
-        if matches!(caption.what, Claim::Fault(Fault::Crashed { .. })) && matches!(open.op, raft_sim::Op::Put { .. }) {
+        if matches!(caption.what, Claim::Fault(Fault::Crashed { .. })) && matches!(open.op, raft_model::scenario::Op::Put { .. }) {
             demands.push(("a crash tells the fate", matches!(caption.why.first(), Some(Claim::Outlook(Outlook::Write { .. })))));
         }
         demands
@@ -102,7 +104,7 @@ impl Oracle {
 
     fn is_asked_to_change_members(&self) -> bool {
         let asked = self.world.request(self.subject).filter(|_| self.kind == EventKind::Asked);
-        asked.is_some_and(|request| matches!(request.op, raft_sim::Op::Members { .. }))
+        asked.is_some_and(|request| matches!(request.op, raft_model::scenario::Op::Members { .. }))
     }
 
     fn is_timeout_too_short(&self, peer: u64) -> Option<bool> {

@@ -1,7 +1,7 @@
 //! Checks what the diagram says of a request or an entry, and the messages that it highlights.
 
 use raft_core::eraftpb::MessageType;
-use raft_sim::Outcome;
+use raft_model::scenario::Outcome;
 
 use super::Oracle;
 use super::past::{adds_up, content};

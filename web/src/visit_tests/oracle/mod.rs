@@ -18,14 +18,17 @@ use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::RaftLocalState;
 use raft_core::{Ballot, EntryId, Event, StateRole, Storage};
 use raft_kv::{PeerStorage, StoreRules, key_layout};
-use raft_sim::{EventKind, HappeningKind, MessageInFlight, Scenario, World};
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::Scenario;
+use raft_world::{EventKind, HappeningKind, World};
 
-pub(super) use self::panels::Panels;
 use crate::model::entry_text::written_pair;
 use crate::model::narration::{
     Caption, Claim, Log, NamedEntry, Narration, Outcome, SECOND_CLIENT, Scope,
 };
 use crate::model::way::Way;
+
+pub(super) use self::panels::Panels;
 
 #[derive(Clone, Debug, Default)]
 struct PeerState {

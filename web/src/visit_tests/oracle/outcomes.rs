@@ -1,10 +1,9 @@
 //! Checks the list of outcomes after each event: each row is true, stays, and none is missing.
 
 use raft_core::{EntryId, StateRole};
-use raft_sim::internal::{PeerReply, ReplyKind};
-use raft_sim::{
-    Command, EventKind, HappeningKind, LinkFault, Moment, Op, Outcome as End, Reply, Request,
-};
+use raft_model::scenario::{Command, LinkFault, Moment, Op, Outcome as End, Reply};
+use raft_world::client::{PeerReply, ReplyKind, Request};
+use raft_world::{EventKind, HappeningKind};
 
 use super::{Oracle, is_user};
 use crate::i18n::Lang;

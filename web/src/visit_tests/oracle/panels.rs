@@ -2,8 +2,9 @@
 
 use raft_core::{EntryId, StateRole, Storage};
 use raft_kv::{PeerStorage, StoreRules};
-use raft_sim::judge::{Linearizability, RecentHistory};
-use raft_sim::{Node, World};
+use raft_world::World;
+use raft_world::hardware::Node;
+use raft_world::judge::{Linearizability, RecentHistory};
 
 use super::Oracle;
 use crate::i18n::Lang;
@@ -89,7 +90,7 @@ impl Panels {
 /// Holds the picture of a fact against its English sentence.
 fn faults_of(
     fact: &Fact,
-    violation: &raft_sim::Violation,
+    violation: &raft_model::invariants::Violation,
     world: &World,
 ) -> impl Iterator<Item = &'static str> {
     let sentence = fact.sentence.to_lowercase();

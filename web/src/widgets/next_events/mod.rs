@@ -3,7 +3,7 @@
 
 mod model;
 
-use raft_sim::{Command, FlightFault};
+use raft_model::scenario::{Command, FlightFault};
 use yew::prelude::*;
 
 use self::model::{MessageRow, NextEventsView};

@@ -1,6 +1,8 @@
 //! The messages and the election timeouts that can come next.
 
-use raft_sim::{MessageInFlight, World, sorting};
+use raft_model::network::MessageInFlight;
+use raft_model::sorting;
+use raft_world::World;
 
 use crate::i18n::Lang;
 use crate::model::entry_text::entry_text;

@@ -1,6 +1,6 @@
 //! Draws the calls of a waiting client in the rows of the peers that it has called.
 
-use raft_sim::internal::CallEnd;
+use raft_recording::clients::CallEnd;
 use yew::prelude::*;
 
 use super::Frame;

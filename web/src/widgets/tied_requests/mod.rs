@@ -5,8 +5,8 @@ mod logs;
 
 use std::ops::Range;
 
-use raft_sim::internal::TiedRequest;
-use raft_sim::recording::AnswerOutcome;
+use raft_recording::AnswerOutcome;
+use raft_recording::clients::TiedRequest;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -160,7 +160,7 @@ fn drawing(
 
 fn band(view: &TiedView, frame: &Frame, excerpt: &Excerpt, panel: &PanelProps) -> Html {
     let Some(([from, to], band)) = view.band.zip(excerpt.band) else { return Html::default() };
-    let has_clock = |it: &raft_sim::World| it.recording().is_some_and(|it| !it.header().steps);
+    let has_clock = |it: &raft_world::World| it.recording().is_some_and(|it| !it.header().steps);
     let length_us = panel.session.read(|now| has_clock(now.world())).then_some(band.length_us);
     let (label, bottom) = match (band.kind, &view.below) {
         (BandKind::Order, _) => (panel.lang.time_between(length_us), frame.lanes_end + 4),

@@ -1,7 +1,7 @@
 //! The end of a check: its JSON, and the data of its last screen.
 
-use raft_sim::checker::driver::Directed;
-use raft_sim::internal::verdict::{Cause, Gap, TestResult};
+use raft_checker::driver::Directed;
+use raft_checker::verdict::{Cause, Gap, TestResult};
 use serde_json::{Value, json};
 
 use super::{Checker, is_usual_in_unit_tests};

@@ -44,7 +44,8 @@ fn cleft(links: &[Link], count: u64) -> Option<[u64; 2]> {
 
 #[cfg(test)]
 mod tests {
-    use raft_sim::{Command, LinkFault, Links, Scenario, World};
+    use raft_model::scenario::{Command, LinkFault, Links, Scenario};
+    use raft_world::World;
 
     use super::*;
     use crate::panels::cluster::StageView;

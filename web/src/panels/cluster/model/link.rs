@@ -1,6 +1,6 @@
 //! The links between the peers.
 
-use raft_sim::World;
+use raft_world::World;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LinkDirection {

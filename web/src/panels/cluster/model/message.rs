@@ -2,7 +2,10 @@
 
 use raft_core::eraftpb::{Message, MessageType};
 use raft_core::proto::raft_serverpb::SnapshotProgress;
-use raft_sim::{ClientMessage, MessageInFlight, MessageKind, World};
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::MessageKind;
+use raft_world::World;
+use raft_world::client::ClientMessage;
 
 use super::{recorded, to_f64};
 use crate::model::entry_text::{LABEL, entry_text_within, request_label};
@@ -148,9 +151,10 @@ fn is_hollow(message: &Message) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use raft_core::proto::raft_serverpb::{RaftMessage, SnapshotAck, SnapshotChunk};
-    use raft_sim::{Command, Op, Scenario};
+    use raft_model::scenario::{Command, Op, Scenario};
+
+    use super::*;
 
     #[test]
     fn chunks_of_a_snapshot_are_drawn_with_their_numbers() {
@@ -168,7 +172,7 @@ mod tests {
         };
         let piece = SnapshotChunk { term: 7, index: 9, number: 3, ..SnapshotChunk::default() };
         let piece = RaftMessage { snapshot_chunk: Some(piece.into()), ..RaftMessage::default() };
-        let world = World::new(&raft_sim::Scenario::new(1)).unwrap();
+        let world = World::new(&raft_model::scenario::Scenario::new(1)).unwrap();
         let view = flight_view(&world, &flight(piece), 5, true);
         assert_eq!((view.kind, view.answer), (MessageKind::Snapshots, None));
         assert_eq!((view.term, view.count, view.text.as_str()), (7, 4, "1–9"));

@@ -1,8 +1,10 @@
 //! Peers and messages of a recording in the picture of the cluster.
 
 use raft_core::StateRole;
-use raft_sim::recording::{MessageType, RecordedPeer, Recording, Vote};
-use raft_sim::{MessageInFlight, MessageKind, World};
+use raft_model::network::MessageInFlight;
+use raft_model::scenario::MessageKind;
+use raft_recording::{MessageType, RecordedPeer, Recording, Vote};
+use raft_world::World;
 
 use super::{FlightView, Member, PeerStatus, PeerView};
 use crate::model::entry_text::command_text;

@@ -3,8 +3,7 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::Quote;
-use raft_sim::recording::{Finding, Recording};
+use raft_recording::{Finding, Quote, Recording};
 use yew::prelude::*;
 
 use super::go_to;

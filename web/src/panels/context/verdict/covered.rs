@@ -1,7 +1,7 @@
 //! What the verdict covers, and what it does not.
 
-use raft_sim::Invariant;
-use raft_sim::recording::{Content, Recording};
+use raft_model::invariants::Invariant;
+use raft_recording::{Content, Recording};
 use yew::prelude::*;
 
 use crate::i18n::Lang;

@@ -9,10 +9,10 @@ mod stalled;
 
 use std::sync::Arc;
 
+use raft_checker::verdict;
+use raft_checker::verdict::Verdict::{Fail, Inconclusive, Pass};
 use raft_core::{EntryId, StateRole};
-use raft_sim::internal::verdict::Verdict::{Fail, Inconclusive, Pass};
-use raft_sim::internal::{Panic, PeerName, verdict};
-use raft_sim::recording::{Finding, Recording, Sighting};
+use raft_recording::{Finding, Panic, PeerName, Recording, Sighting};
 use yew::prelude::*;
 
 use self::clients::{AboutClients, blame, way_to_requests};

@@ -1,7 +1,6 @@
 //! What the recorder of TinyKV's raftstore has found.
 
-use raft_sim::internal::RaftstoreFinding;
-use raft_sim::recording::Recording;
+use raft_recording::{RaftstoreFinding, Recording};
 use yew::prelude::*;
 
 use super::way_inside;

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::{RowStatus, Stall, StallRow, quoted_action};
-use raft_sim::recording::Recording;
+use raft_recording::Recording;
+use raft_recording::stall::{RowStatus, Stall, StallRow};
+use raft_recording::wording::quoted_action;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! The form fields for the lesson as a whole: its summary, the course labs that it helps with, and
 //! its speed.
 
-use raft_sim::sharing::lesson::Speed;
+use raft_world::sharing::lesson::Speed;
 use yew::prelude::*;
 
 use super::form::{LessonForm, select};

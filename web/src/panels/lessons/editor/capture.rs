@@ -1,7 +1,7 @@
 //! Lists the commands of a step. It also captures new commands: the author acts in the cluster
 //! picture, and each action becomes a command of the step.
 
-use raft_sim::sharing::lesson::SolutionCommand;
+use raft_world::sharing::lesson::SolutionCommand;
 use yew::prelude::*;
 
 use super::form::LessonForm;
@@ -23,8 +23,10 @@ pub(super) fn commands(at: usize, what: CaptureTarget, form: &LessonForm) -> Htm
     }
     let lang = form.lang();
     let Some(step) = form.draft.step(at) else { return Html::default() };
-    let at_once =
-        |command: &raft_sim::Command| SolutionCommand { command: command.clone(), wait_us: 0 };
+    let at_once = |command: &raft_model::scenario::Command| SolutionCommand {
+        command: command.clone(),
+        wait_us: 0,
+    };
     let commands = match what {
         CaptureTarget::Beginning => step.commands.iter().map(at_once).collect(),
         CaptureTarget::Reveal => {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::sharing::lesson::{Check, Step};
+use raft_world::sharing::lesson::{Check, Step};
 use yew::prelude::*;
 
 use super::form::{LessonForm, select, typed};

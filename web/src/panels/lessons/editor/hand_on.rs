@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::{LinkError, SharedRun};
+use raft_world::sharing::{LinkError, SharedRun};
 use yew::prelude::*;
 
 use super::form::LessonForm;

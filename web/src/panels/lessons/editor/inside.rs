@@ -1,6 +1,6 @@
 //! The form that lets a step show the inside of a peer.
 
-use raft_sim::internal::inside::Phase;
+use raft_world::ready_loop::Phase;
 use yew::prelude::*;
 
 use super::form::{LessonForm, select};

@@ -1,6 +1,6 @@
 //! The form for a step's question: the answers, the right answer, and the reason for each.
 
-use raft_sim::sharing::lesson::{Question, Step};
+use raft_world::sharing::lesson::{Question, Step};
 use yew::prelude::*;
 
 use super::form::LessonForm;

@@ -1,6 +1,6 @@
 //! The form for the second beat of a step: the button that starts it, what happens, and its text.
 
-use raft_sim::sharing::lesson::{Reveal, Step};
+use raft_world::sharing::lesson::{Reveal, Step};
 use yew::prelude::*;
 
 use super::capture;

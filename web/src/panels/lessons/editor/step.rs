@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::sharing::lesson::{Highlight, Picture, Step};
+use raft_world::sharing::lesson::{Highlight, Picture, Step};
 use yew::prelude::*;
 
 use super::form::{LessonForm, select};
@@ -10,8 +10,7 @@ use super::{capture, inside, question, reveal, task};
 use crate::i18n::Ms;
 use crate::lessons::check_form::{self, highlight};
 use crate::lessons::draft::{CaptureTarget, LessonText, fresh_cluster};
-use crate::session::DraftAction;
-use crate::session::SessionAction;
+use crate::session::{DraftAction, SessionAction};
 use crate::ui::{Dialog, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::number_input::number_field;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::sharing::lesson::Step;
+use raft_world::sharing::lesson::Step;
 use yew::prelude::*;
 
 use super::form::LessonForm;

@@ -1,0 +1,171 @@
+//! Which failures of many runs are listed, and in which order.
+
+use raft_checker::verdict::{Cause, Causes, FailedRun, Failure, Group, Harm, TestFacts, Verdict};
+use raft_recording::{Recording, read_recorded};
+
+use crate::recording::{HEALTHY, recorded};
+
+const COMMIT_FALLS: &str = "0 state commit=0";
+const TERM_FALLS: &str = "1 state term=0";
+const EARLY_COMMIT: &str = "0 log after=1 entries=[[1,'b']]; state commit=2";
+const WRONG_APPLY: &str = "1 state commit=1; apply index=1 command='b'";
+
+/// The causes of a run with these further lines, in which the tester may have printed a failure.
+fn judged(lines: &[&str], failure: Option<&str>) -> (Recording, Vec<Cause>) {
+    let facts = TestFacts {
+        failure,
+        unit_test: None,
+        is_skipped: false,
+        is_interrupted: false,
+        is_stuck: false,
+        has_heavy_noise: false,
+        is_of_tester: |_| false,
+    };
+    let mut recording = recorded(&format!("{HEALTHY} {}", lines.join("\n")));
+    let (_, causes) = facts.judge(Some(&mut recording));
+    (recording, causes)
+}
+
+fn failed_run(failure: Option<&str>) -> FailedRun {
+    FailedRun {
+        name: "Test".into(),
+        seed: 0,
+        failure: Failure::Violation,
+        fails_test: failure.is_some(),
+        has_pauses: false,
+        has_virtual_time: true,
+        reproduces: None,
+    }
+}
+
+fn grouped<'a>(runs: impl IntoIterator<Item = (&'a [&'a str], Option<&'a str>)>) -> Vec<Group<()>> {
+    let mut causes = Causes::default();
+    for (lines, failure) in runs {
+        causes.add(&judged(lines, failure).1, &failed_run(failure), &());
+    }
+    causes.by_harm()
+}
+
+#[test]
+fn wrong_members_come_before_the_step_that_has_counted_them() {
+    let commits = "0 log after=1 entries=[[1,'b']]; state commit=2";
+    let note = "- note kind='members_differ' text='x' about={'peer':0}";
+    let keys = Vec::from_iter(judged(&[TERM_FALLS, commits, note], None).1.iter().map(Cause::key));
+    assert_eq!(keys, ["term-falls", "members_differ", "commit-without-majority"]);
+}
+
+/// The harm and the number of runs of each cause.
+fn listed(runs: &[&[&str]]) -> Vec<(Harm, usize)> {
+    let groups = grouped(runs.iter().map(|lines| (*lines, None)));
+    groups.iter().map(|group| (group.harm, group.runs.len())).collect()
+}
+
+fn panic_from(caller: u32) -> String {
+    format!(r"2 crash error='boom' source=['a.go:1\u0020entry','a.go:{caller}']")
+}
+
+#[test]
+fn a_chain_is_one_cause_with_the_harm_of_its_end() {
+    assert_eq!(listed(&[&[EARLY_COMMIT]]), [(Harm::Latent, 1)]);
+    assert_eq!(listed(&[&[EARLY_COMMIT], &[EARLY_COMMIT, WRONG_APPLY]]), [(Harm::WrongResult, 2)]);
+}
+
+#[test]
+fn a_later_failure_without_a_known_link_is_a_cause_and_the_test_fails_by_that() {
+    let groups = grouped([(&[TERM_FALLS, WRONG_APPLY][..], Some("get wrong value"))]);
+    let found = Vec::from_iter(groups.iter().map(|it| (it.harm, it.failed_test())));
+    assert_eq!(found, [(Harm::WrongResult, Some("Test")), (Harm::Latent, None)]);
+    let unsaved = "- note kind='raft_state_unsaved' text='entry'";
+    assert_eq!(listed(&[&[EARLY_COMMIT, unsaved]]), [(Harm::Latent, 1); 2]);
+}
+
+#[test]
+fn a_failure_that_also_comes_alone_is_a_cause_of_its_own() {
+    let runs: [&[&str]; 3] = [&[EARLY_COMMIT], &[EARLY_COMMIT, WRONG_APPLY], &[WRONG_APPLY]];
+    assert_eq!(listed(&runs), [(Harm::WrongResult, 1), (Harm::Latent, 2)]);
+}
+
+#[test]
+fn a_run_would_be_shown_only_for_a_new_cause_or_as_a_better_example() {
+    let (mut found, run) = (Causes::default(), failed_run(None));
+    let causes = |lines: &[&str]| judged(lines, None).1;
+    let known = causes(&[TERM_FALLS]);
+    found.add(&known, &FailedRun { reproduces: Some(false), ..run.clone() }, &());
+    assert!(found.would_show(&known, &run));
+    found.add(&known, &FailedRun { reproduces: Some(true), ..run.clone() }, &());
+    assert!(!found.would_show(&known, &run) && !found.would_show(&[], &run));
+    assert!(found.would_show(&causes(&[COMMIT_FALLS, TERM_FALLS]), &run));
+    assert!(found.would_show(&causes(&[TERM_FALLS, WRONG_APPLY]), &run));
+}
+
+#[test]
+fn a_minor_violation_hides_nothing() {
+    let runs: [&[&str]; 2] = [&[COMMIT_FALLS], &[COMMIT_FALLS, WRONG_APPLY]];
+    assert_eq!(listed(&runs), [(Harm::WrongResult, 1), (Harm::Minor, 2)]);
+}
+
+#[test]
+fn panics_are_told_apart_by_their_callers_and_never_hidden() {
+    let (one, other) = (panic_from(7), panic_from(9));
+    let runs: [&[&str]; 3] = [&[TERM_FALLS, &other], &[&one], &[&one]];
+    assert_eq!(listed(&runs), [(Harm::Crash, 2), (Harm::Crash, 1), (Harm::Latent, 1)]);
+}
+
+#[test]
+fn the_depth_of_a_recursion_does_not_tell_panics_apart() {
+    let at_depth = |depth: usize, caller: u32| {
+        let recursion = r",'a.go:5\u0020send'".repeat(depth);
+        format!(
+            r"2 crash error='boom' source=['a.go:1\u0020entry','a.go:4\u0020send'{recursion},'a.go:{caller}']"
+        )
+    };
+    let panics = [at_depth(0, 7), at_depth(1, 7), at_depth(9, 7), at_depth(9, 8)];
+    let runs = panics.each_ref().map(|it| [it.as_str()]);
+    assert_eq!(listed(&runs.each_ref().map(|it| &it[..])), [(Harm::Crash, 3), (Harm::Crash, 1)]);
+}
+
+#[test]
+fn an_explained_failure_of_a_test_comes_before_a_worse_and_more_frequent_message() {
+    let bare = (&[][..], Some("get wrong value"));
+    let names = |failure| {
+        let groups = grouped([bare, bare, (&[EARLY_COMMIT], failure)]);
+        Vec::from_iter(groups.iter().map(|group| group.cause.name("Test")))
+    };
+    assert_eq!(names(Some("no agreement")), ["commit-without-majority", "test/Test"]);
+    assert_eq!(names(None), ["test/Test", "commit-without-majority"]);
+}
+
+#[test]
+fn a_recording_opens_at_the_cause_that_it_was_saved_for() {
+    let (recording, causes) = judged(&[COMMIT_FALLS, WRONG_APPLY, &panic_from(7)], None);
+    assert_eq!(causes.len(), 3);
+    for cause in causes {
+        let saved = read_recorded(&cause.name_in(&recording.to_string()));
+        let moment = cause.finding.map_or(recording.end(), |at| recording.findings()[at].moment());
+        assert_eq!(saved.opening_moment(), Some(moment));
+        assert_eq!(saved.is_saved_for_panic(), cause.harm == Harm::Crash);
+        assert_eq!(Cause::named_in(&saved), Some(cause));
+    }
+}
+
+#[test]
+fn a_harmless_message_before_a_finding_makes_no_cause_of_its_own() {
+    let entry = "0 log after=1 entries=[[1,'b']]";
+    let habit = "0 send id=20 to=1 type='append' term=1 index=1 entries=1
+        1 receive id=20; send id=21 to=0 type='append_response' answers=20 reject=false";
+    let commit = "0 state commit=2";
+    assert_eq!(listed(&[&[entry, habit, commit], &[entry, commit]]), [(Harm::Latent, 2)]);
+}
+
+#[test]
+fn notes_with_the_same_text_keep_their_kinds() {
+    let (lost, remark) =
+        ("- note text='disk' kind='lines_lost'", "- note text='disk' kind='remark'");
+    let exit_codes = [&[remark][..], &[lost, remark], &[remark, lost]].map(|notes| {
+        let recording = judged(notes, None).0;
+        let saved = Recording::read(&recording.to_string()).unwrap();
+        assert_eq!(saved.events(), recording.events());
+        Verdict::of(&recording).exit_code()
+    });
+    assert_eq!(exit_codes, [0, 3, 3]);
+}
