@@ -15,10 +15,10 @@
 //! 3. **Run it.** [`driver`] is the network, the disks and the clients of that child. Its directed
 //!    scenario `voter-restarts` waits for a vote, crashes the voter, and starts it again. The
 //!    course's tests bring their own faults, and the command only gives each a seed.
-//! 4. **Record.** Either way, a run becomes a `recording`: one line for each message, apply and
-//!    change of state, with the student's line that did it. It is the only way in; `log_import` turns
-//!    plain logs and etcd's traces into recordings, too. A recording states its length, and its
-//!    recorder notes what it could not read.
+//! 4. **Record.** Either way, a run becomes a recording of `raft-recording`: one line for each
+//!    message, apply and change of state, with the student's line that did it. It is the only way
+//!    in; `log_import` turns plain logs and etcd's traces into recordings, too. A recording states
+//!    its length, and its recorder notes what it could not read.
 //! 5. **Check.** `recording/checks` looks for two facts that contradict each other: peer 1 sent a
 //!    vote in term 2, and restarts in term 2 without one. That is a *finding*. If a run fails without
 //!    one, `recording/stall` explains where its commands got stuck, and `go_test` reads the
@@ -27,9 +27,9 @@
 //!    two of them go on to elect two leaders: that is one cause, as harmful as its worst consequence.
 //!    Without any failure, it looks for *gaps*, such as an incomplete recording or a scenario that
 //!    never ran. Only runs without a gap pass.
-//! 7. **Report.** `sim/src/cli/summary.rs` prints the worst cause in full and the others in a line each, in
-//!    the sentences of `recording/wording`. It saves a recording of each. `raft-sim play` and the
-//!    page take that file through steps 5 and 6 again, so they give the same verdict.
+//! 7. **Report.** `sim/src/cli/summary.rs` prints the worst cause in full and the others in a line
+//!    each, in the sentences of `recording/wording`. It saves a recording of each. `raft-sim play`
+//!    and the page take that file through steps 5 and 6 again, so they give the same verdict.
 
 #![allow(missing_docs, reason = "nobody publishes this crate")]
 

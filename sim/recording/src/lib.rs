@@ -1,8 +1,8 @@
 //! What another Raft did, and what is wrong with it.
 //!
 //! A [`Recording`] has one line for each message, applied entry and change of state. It is the only
-//! way in which the checker and the playground see another Raft. Its checks look for two events that
-//! contradict each other, and explain a run that made no progress.
+//! way in which the checker and the playground see another Raft. Its checks look for two events
+//! that contradict each other, and explain a run that made no progress.
 //!
 //! | folder | content |
 //! | --- | --- |

@@ -1,8 +1,8 @@
 //! Runs with random faults from a seed. The safety rules must always hold, and the healed cluster
 //! must agree at the end.
 //!
-//! A failure prints its seed and its scenario. `SEEDS=10000 cargo test --release -p raft-world --test
-//! suite seeds:: -- --ignored` runs more seeds.
+//! A failure prints its seed and its scenario. `SEEDS=10000 cargo test --release -p raft-world
+//! --test suite seeds:: -- --ignored` runs more seeds.
 
 use raft_model::linearizability::Verdict;
 use raft_model::scenario::nemesis::{Nemesis, NemesisSettings};

@@ -1,4 +1,4 @@
-//! `raft-recorder` records clusters of both libraries, and `raft-sim` reads and judges the result.
+//! `raft-recorder` records clusters of both libraries, and `raft-recording` judges the result.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -1,4 +1,5 @@
-//! Texts for the deliberate bugs. They are written beside each bug, in `sim/world/src/bugs/table.rs`.
+//! Texts for the deliberate bugs. They are written beside each bug, in
+//! `sim/world/src/bugs/table.rs`.
 
 use raft_world::bugs::{bug_explanation, bug_mistake};
 

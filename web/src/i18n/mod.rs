@@ -26,7 +26,7 @@
 //! a language: a new language would silently get the text of another.
 //!
 //! Three tables hold their texts in rows, under the same rule: the evidence of violations in
-//! `evidence.rs`, and the faults and the bugs in `raft-sim`, whose terminal prints them too.
+//! `evidence.rs`, and the faults and the bugs in `sim/`, because the terminal prints them too.
 
 mod actions;
 mod bugs;
@@ -127,7 +127,7 @@ impl Lang {
         }
     }
 
-    /// The style in which `raft-sim` writes this language. `say!` calls this.
+    /// The style in which the crates in `sim/` write this language. `say!` calls this.
     const fn text_style(self) -> TextStyle {
         match self {
             Self::En => TextStyle::English,

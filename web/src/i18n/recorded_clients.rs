@@ -1,4 +1,4 @@
-//! Texts about the requests of a recording. The findings about them are worded in `raft-sim`.
+//! Texts about the requests of a recording. The findings about them are worded in `raft-recording`.
 
 use super::{Lang, say, texts};
 

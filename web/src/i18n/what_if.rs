@@ -1,4 +1,4 @@
-//! Texts around the view "What if". Its answers come from `raft-sim`, which prints them, too.
+//! Texts around the view "What if". Its answers come from `raft-what-if`, as in the terminal.
 
 use super::texts;
 

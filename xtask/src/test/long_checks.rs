@@ -112,10 +112,11 @@ pub(super) fn native(project: &Project) -> Result<Outcome> {
 }
 
 pub(super) fn captions(project: &Project) -> Result<Outcome> {
-    let what_if = ["exhaustive", "parse", "random", "repair", "runs", "worksheet", "wrapped"];
-    let mut tests = with_more_seeds(project, &["--lib", "--test", "suite"]);
-    tests.args(what_if.map(|module| format!("tests::{module}::")));
-    passes(tests.args(["what_if", "rearranged", "every_caption", "every_demo", "--nocapture"]))
+    let mut what_if = project.cargo();
+    what_if.args(["test", "--profile", "dev", "-p", "raft-what-if", "--"]).envs(MORE_SEEDS);
+    sh::run(what_if.args(["--include-ignored", "--nocapture"]))?;
+    let filters = ["what_if", "rearranged", "every_caption", "every_demo", "--nocapture"];
+    passes(with_more_seeds(project, &["--lib", "--test", "suite"]).args(filters))
 }
 
 pub(super) fn solutions(project: &Project) -> Result<Outcome> {

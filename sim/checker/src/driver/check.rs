@@ -47,7 +47,8 @@ fn has_store(program: &Program) -> bool {
 }
 
 impl Program {
-    /// The scenarios that the program can run. An unfinished lab begins with the small ones of the stages.
+    /// The scenarios that the program can run. An unfinished lab begins with the small ones of the
+    /// stages.
     pub fn scenarios(&self) -> Vec<Directed> {
         let hello = hello_of(self);
         let small =

@@ -1,4 +1,4 @@
-//! The child process. This is the only file of the library that uses real time and threads.
+//! The child process. This is the only file of this crate that uses real time and threads.
 //!
 //! The run's own thread writes and reads the pipes, because a run has thousands of questions. A
 //! watchdog kills a child that does not answer. This closes the pipes and wakes the run's thread.

@@ -85,7 +85,8 @@ impl StoredRun {
         }))
     }
 
-    /// The version of `raft-sim` that made a stored run. It comes from a file, so it can be any text.
+    /// The version of `raft-sim` that made a stored run. It comes from a file, so it can be any
+    /// text.
     pub fn program(&self) -> &str {
         &self.program
     }

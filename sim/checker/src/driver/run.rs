@@ -87,15 +87,15 @@ impl Run {
     pub fn features(&self) -> &[Feature] {
         &self.features
     }
-}
 
-/// Returns true if a Raft that is written in stages has avoided the situation of a directed scenario,
-/// although it has done all that it owes.
-pub(crate) fn is_ruled_out(run: &Run) -> bool {
-    !run.is_complete
-        && run.awaited.is_none()
-        && run.defect.is_none()
-        && run.recording.stage().is_some()
+    /// Returns true if a Raft that is written in stages has avoided the situation of a directed
+    /// scenario, although it has done all that it owes.
+    pub(crate) fn is_ruled_out(&self) -> bool {
+        !self.is_complete
+            && self.awaited.is_none()
+            && self.defect.is_none()
+            && self.recording.stage().is_some()
+    }
 }
 
 impl Run {

@@ -7,7 +7,7 @@ use raft_model::scenario::TextStyle;
 use raft_recording::stall::Diagnosis;
 use raft_recording::{
     Action, Finding, MessageRule, Panic, Quote, RaftstoreFinding, RaftstoreRule, Recording,
-    Symptom, WrongMessage, go_test, nearest_callers, places_of_panic, service_fault_behind,
+    Symptom, WrongMessage, go_test, nearest_callers, service_fault_behind,
 };
 
 use crate::driver::{ChildError, Defect, Run};
@@ -242,7 +242,7 @@ impl Cause {
         let Some(quote) = quote else { return Some(Self::of_stack(error)) };
         // A lab's child ends its message with the places that the quote has, too.
         let message = first_line(error).split(" (at ").next().unwrap_or_default();
-        let signature = panic_at(&places_of_panic(recording));
+        let signature = panic_at(&recording.places_of_panic());
         Some(Self::at(signature, Harm::Crash, message, Some(quote)))
     }
 

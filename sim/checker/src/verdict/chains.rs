@@ -1,7 +1,8 @@
 //! Finds the root cause of each failure of a run.
 //!
-//! A failure has another as its root only along known links. `recording/chains.rs` has those between
-//! the rules of Raft and of the raftstore, and this file adds stalls and the tester's message.
+//! A failure has another as its root only along known links. `chains.rs` in `raft-recording` has
+//! those between the rules of Raft and of the raftstore, and this file adds stalls and the tester's
+//! message.
 
 use std::cmp::Reverse;
 

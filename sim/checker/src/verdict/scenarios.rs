@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use raft_recording::Met;
 
 use super::gap::Gap;
-use crate::driver::run::is_ruled_out;
 use crate::driver::{Directed, Faults, Feature, Run};
 
 /// A correct Raft may avoid some situations by its design, as with pre-vote. A search still needs
@@ -51,7 +50,7 @@ impl Searched {
             && Directed::named(name).is_ok_and(|it| self.can_run(&it))
         {
             *self.reached.entry(name.clone()).or_default() |= run.is_complete;
-            self.ruled_out.extend(is_ruled_out(run).then(|| name.clone()));
+            self.ruled_out.extend(run.is_ruled_out().then(|| name.clone()));
         }
     }
 

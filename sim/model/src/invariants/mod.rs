@@ -22,8 +22,8 @@
 //! | `repeats.rs` | facts that need no check, because another peer has reported the same |
 //! | `evidence.rs`, `values.rs` | the facts of a violation, as values and in English |
 //!
-//! In `raft-world`, `judge/liveness/` checks the liveness invariants in a world that was healed, and
-//! `world/checks/answers.rs` compares answers (I16 to I18) with a reference store. The module
+//! In `raft-world`, `judge/liveness/` checks the liveness invariants in a world that was healed,
+//! and `world/checks/answers.rs` compares answers (I16 to I18) with a reference store. The module
 //! [`linearizability`](crate::linearizability) compares the answers with each other.
 //!
 //! The cost of checking a fact does not grow with the run. Of each peer's log, the checker stores

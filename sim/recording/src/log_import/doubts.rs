@@ -154,7 +154,8 @@ impl Doubt {
 }
 
 impl Recording {
-    /// What a reader must know before trusting the verdict on a plain log; empty for other recordings.
+    /// What a reader must know before trusting the verdict on a plain log; empty for other
+    /// recordings.
     pub fn doubts(&self, style: TextStyle) -> Vec<String> {
         let first = self.findings().first().filter(|_| self.header.understood.is_some());
         let sentence = |doubt: Doubt| {

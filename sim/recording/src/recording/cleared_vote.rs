@@ -1,4 +1,5 @@
-//! The assignment behind a second vote. The line that grants it is usually correct: it finds no vote.
+//! The assignment behind a second vote. The line that grants it is usually correct: it finds no
+//! vote.
 
 use raft_model::invariants::evidence::Evidence;
 use raft_model::scenario::Moment;

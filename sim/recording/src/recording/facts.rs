@@ -18,12 +18,12 @@ impl Recording {
     pub fn has_panic(&self) -> bool {
         self.first_panic.is_some()
     }
-}
 
-/// The place of the first panic, and those of its first callers.
-pub fn places_of_panic(recording: &Recording) -> Vec<Box<str>> {
-    let source = recording.first_panic.and_then(|line| recording.events[line].source.as_deref());
-    nearest_callers(source.unwrap_or_default())
+    /// The place of the first panic, and those of its first callers.
+    pub fn places_of_panic(&self) -> Vec<Box<str>> {
+        let source = self.first_panic.and_then(|line| self.events[line].source.as_deref());
+        nearest_callers(source.unwrap_or_default())
+    }
 }
 
 /// The first places of a stack, each as `file:number function`. What lies between two calls of one
@@ -86,7 +86,7 @@ impl Recording {
     pub fn panic(&self) -> Option<Panic<'_>> {
         let line = self.first_panic?;
         let Action::Crash { peer, error } = &self.events[line].action else { return None };
-        let quote = self.quote_of(&places_of_panic(self));
+        let quote = self.quote_of(&self.places_of_panic());
         Some(Panic { peer: *peer, error: error.as_deref()?, quote })
     }
 }

@@ -24,7 +24,8 @@ impl Symptom {
 }
 
 impl Recording {
-    /// The finding for which the recording was saved, or else the first harmful one, or else the first.
+    /// The finding for which the recording was saved, or else the first harmful one, or else the
+    /// first.
     pub fn main_finding(&self) -> Option<&Finding> {
         self.named_finding().or(self.first_harmful()).or(self.findings.first())
     }

@@ -92,7 +92,7 @@ pub use self::client_action::{Answer, AnswerOutcome, ClientAction, Request, Requ
 pub use self::contents::{Content, applies_to_elections};
 pub use self::coverage::{Coverage, Met};
 pub use self::event::{Action, Blockage, BytesIn, Entry, Event, Header, Source, State, Vote};
-pub use self::facts::{Panic, nearest_callers, places_of_panic, service_fault_behind};
+pub use self::facts::{Panic, nearest_callers, service_fault_behind};
 pub use self::finding::{Finding, Sighting, Symptom};
 pub use self::flights::{Flight, Flights};
 pub use self::log::RecordedLog;

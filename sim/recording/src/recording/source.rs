@@ -189,8 +189,9 @@ impl Recording {
         [0, 1].map(|which| self.quote(self.line_of_fact(finding, which)?))
     }
 
-    /// Names the package that ran, and quotes the lines that the verdict points to. `read` returns the
-    /// text of a file. The rest of the user's code stays out of the recording, which may be shared.
+    /// Names the package that ran, and quotes the lines that the verdict points to. `read` returns
+    /// the text of a file. The rest of the user's code stays out of the recording, which may be
+    /// shared.
     pub fn add_quotes(&mut self, package: &str, read: &dyn Fn(&str) -> Option<String>) {
         let of_findings = self.findings.iter().flat_map(|it| self.quotes_of(it)).flatten();
         let of_messages = self.wrong_messages().filter_map(|it| it.quote(self));

@@ -29,8 +29,8 @@ impl Recording {
 
     /// The steps with which a peer reacted to one input, including what it printed.
     ///
-    /// With the number of a `peer`, this is its last reaction up to the world's event number `event`.
-    /// Without, it is the reaction in that event itself.
+    /// With the number of a `peer`, this is its last reaction up to the world's event number
+    /// `event`. Without, it is the reaction in that event itself.
     pub fn last_steps(&self, event: u64, peer: Option<u64>) -> Vec<Step<'_>> {
         let (events, now) = (&self.events, self.lines_of(event));
         let actor = |at: usize| match &events[at].action {

@@ -189,7 +189,7 @@ fn plain(text: &str) -> String {
     plain
 }
 
-/// A test in Rust that uses this crate. It fails unless the run reaches the same state as `world`,
+/// A test in Rust that uses `raft-sim`. It fails unless the run reaches the same state as `world`,
 /// with the same violation or none.
 pub fn rust_test(shared: &SharedRun, world: &World) -> String {
     let moment = Some(world.moment());

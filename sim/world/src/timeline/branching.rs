@@ -57,8 +57,8 @@ pub enum TimelineError {
 }
 
 impl Timeline {
-    /// Puts back branches that [`Timeline::remove`] has removed, parents first. Their checkpoints are
-    /// gone, so the first switch to one of them replays it.
+    /// Puts back branches that [`Timeline::remove`] has removed, parents first. Their checkpoints
+    /// are gone, so the first switch to one of them replays it.
     pub fn restore_branches(&mut self, removed: Vec<Branch>) {
         for branch in removed {
             let has_parent = branch.parent().is_some_and(|parent| self.position(parent).is_ok());

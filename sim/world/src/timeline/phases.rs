@@ -52,9 +52,9 @@ impl Timeline {
     }
 }
 
-/// The command for `now` that crashes `peer` exactly where `shown` has it. `shown` is `now`, or lies
-/// just ahead of it. A copy tries the command, because a crash point belongs to the next write,
-/// which may be an earlier `Ready` of the same event.
+/// The command for `now` that crashes `peer` exactly where `shown` has it. `shown` is `now`, or
+/// lies just ahead of it. A copy tries the command, because a crash point belongs to the next
+/// write, which may be an earlier `Ready` of the same event.
 pub fn crash_at_position(now: &World, shown: &World, peer: u64) -> Option<Command> {
     let wanted = &shown.ready_loop(peer)?.last;
     let point = match wanted.position().phase {

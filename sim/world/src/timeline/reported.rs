@@ -20,8 +20,8 @@ pub struct ReportedViolation {
 }
 
 impl Timeline {
-    /// Adds a violation to the current branch, in place of an earlier report of the same invariant. One
-    /// that ends the run must lie beyond the head.
+    /// Adds a violation to the current branch, in place of an earlier report of the same invariant.
+    /// One that ends the run must lie beyond the head.
     pub fn report_violation(&mut self, reported: ReportedViolation) {
         let all = &mut self.branch_mut().reported;
         all.retain(|earlier| earlier.violation.invariant != reported.violation.invariant);

@@ -25,8 +25,8 @@ impl World {
         self.node(id).filter(|_| self.playing.is_none())?.ready_loop.as_deref()
     }
 
-    /// What a crash of machine `id` surely leaves on its disk. If the disk has further writes that a
-    /// crash may lose, the second value is its content with them.
+    /// What a crash of machine `id` surely leaves on its disk. If the disk has further writes that
+    /// a crash may lose, the second value is its content with them.
     pub fn disk_contents(&self, id: u64) -> Option<(&Engines, Option<Engines>)> {
         let node = self.node(id)?;
         // Otherwise `power_off` always loses the write in progress.

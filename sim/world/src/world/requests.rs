@@ -24,7 +24,8 @@ use crate::world::hardware::refusal::RefusalAnswer;
 const RETRY_PAUSE_US: u64 = 100_000;
 
 impl Node {
-    /// Returns true if the committed part of this peer's log shows that entry `id` is never committed.
+    /// Returns true if the committed part of this peer's log shows that entry `id` is never
+    /// committed.
     pub fn rules_out(&self, id: EntryId) -> bool {
         let Some(log) = self.peer().map(|peer| peer.raft().log()) else { return false };
         match log.committed() < id.index {

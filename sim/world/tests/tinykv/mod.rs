@@ -5,8 +5,9 @@
 //! their common steps, and `scripted.rs` the tests with their own steps. All checkers of the
 //! [`World`](raft_world::World) are active in every test.
 //!
-//! Each test runs 5 seeds. `TINYKV_SEEDS=500 cargo test --release -p raft-world --test suite tinykv::
-//! -- --include-ignored --skip with_go` runs more, and `TINYKV_SEEDS=7..8` runs only the seed 7.
+//! Each test runs 5 seeds. `TINYKV_SEEDS=500 cargo test --release -p raft-world --test suite
+//! tinykv:: -- --include-ignored --skip with_go` runs more, and `TINYKV_SEEDS=7..8` runs only the
+//! seed 7.
 //!
 //! The seed also selects some settings. Odd seeds read through the log, as TinyKV does, and the
 //! others by read index. Every other pair of seeds has sessions, which TinyKV does not have.

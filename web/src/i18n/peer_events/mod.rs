@@ -1,7 +1,7 @@
 //! Events inside a peer as sentences: its decisions, and the facts behind them.
 //!
 //! The page uses these sentences, in both languages. The terminal has its own sentences, and
-//! `sim/src/describe/` explains why.
+//! `sim/world/src/world/describe/` explains why.
 
 mod election;
 mod log;

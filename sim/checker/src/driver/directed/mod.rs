@@ -101,7 +101,8 @@ pub fn all_scenarios() -> impl Iterator<Item = &'static Directed> {
 }
 
 impl Directed {
-    /// Returns true if only a Raft in stages gets this scenario. It may copy replies, which no lab can.
+    /// Returns true if only a Raft in stages gets this scenario. It may copy replies, which no lab
+    /// can.
     pub fn is_only_for_tasks(&self) -> bool {
         for_tasks::FOR_TASKS.iter().any(|it| it.name == self.name)
     }

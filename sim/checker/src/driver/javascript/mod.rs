@@ -157,7 +157,8 @@ impl Script {
 }
 
 impl Run {
-    /// Repeats a run with sources. They triple the time of a run, so only one that is shown gets them.
+    /// Repeats a run with sources. They triple the time of a run, so only one that is shown gets
+    /// them.
     ///
     /// # Errors
     /// Those of `repeat`.

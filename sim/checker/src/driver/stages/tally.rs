@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::driver::awaited::{Awaited, explain};
 use crate::driver::mistake::Mistake;
-use crate::driver::run::{Run, is_ruled_out};
+use crate::driver::run::Run;
 use crate::driver::text::Text;
 
 /// The result of a check.
@@ -35,7 +35,7 @@ impl Outcome {
             Some(mistake) => Self::Mistake(*mistake),
             None if run.defect.is_some() => Self::Failed,
             None if run.is_complete => Self::Passed,
-            None if is_ruled_out(run) => Self::RuledOut,
+            None if run.is_ruled_out() => Self::RuledOut,
             None => Self::NotReached { awaited: explain(run.awaited.unwrap_or(Awaited::Feature)) },
         }
     }

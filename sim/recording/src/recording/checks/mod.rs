@@ -1,6 +1,6 @@
 //! The invariants of Raft, judged from outside.
 //!
-//! The checks in `invariants/` see every write of our own peers, and may assume our design. The
+//! The checks in `raft-model` see every write of our own peers, and may assume our design. The
 //! checks here see only some facts, and must accept every correct Raft. So a check fails only if
 //! two recorded facts contradict each other, never because a fact is unknown.
 //!

@@ -99,7 +99,8 @@ impl Coverage {
 }
 
 impl Recording {
-    /// A warning for a recording that was made of a plain log, whose patterns may have missed lines.
+    /// A warning for a recording that was made of a plain log, whose patterns may have missed
+    /// lines.
     pub fn caution(&self, style: TextStyle) -> Option<String> {
         let [understood, all] = self.header.understood?;
         Some(say!(

@@ -49,8 +49,8 @@ impl AnswerCheck {
 }
 
 impl World {
-    /// Makes a world with an injected bug stop at a wrong reply, as the judge's world does. A correct
-    /// cluster is spared the cost.
+    /// Makes a world with an injected bug stop at a wrong reply, as the judge's world does. A
+    /// correct cluster is spared the cost.
     pub fn compare_answers_if_buggy(&mut self) {
         if self.scenario().bug.is_some() {
             self.compare_answers();

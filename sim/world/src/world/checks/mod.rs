@@ -1,8 +1,8 @@
 //! Connects the world to its checkers.
 //!
-//! The [invariants](raft_model::invariants) and the [linearizability](raft_model::linearizability) checker
-//! know nothing of a world. These files read the peers and clients after each event, and report
-//! what has changed.
+//! The [invariants](raft_model::invariants) and the [linearizability](raft_model::linearizability)
+//! checker know nothing of a world. These files read the peers and clients after each event, and
+//! report what has changed.
 //!
 //! | file | what it does |
 //! | --- | --- |

@@ -4,8 +4,8 @@
 //! Both batches of a write are one atomic unit. Most writes are synced before they are reported to
 //! the peer as written. A write waits for the next sync instead if
 //! [`DriverWork::must_sync`](raft_kv::DriverWork) is false and
-//! [`Settings::write_back_us`](raft_model::scenario::Settings::write_back_us) is not 0. A crash may lose any
-//! suffix of the writes that wait.
+//! [`Settings::write_back_us`](raft_model::scenario::Settings::write_back_us) is not 0. A crash may
+//! lose any suffix of the writes that wait.
 //!
 //! Each record has a checksum from the time when it was written. The disk stores only the checksums
 //! of damaged records, because all other checksums match. A peer that starts compares the
