@@ -9,6 +9,18 @@ use thiserror::Error;
 /// So many characters at the start of a file show whether it is text.
 const START_CHARS: usize = 32;
 
+/// How files of gzip, zstd, bzip2, xz, zip, 7z and lz4 begin once they are decoded. Taken for a log,
+/// such a file would have no events, and the other logs of its run could pass.
+const COMPRESSED: [&str; 7] = [
+    "\x1f\u{fffd}",
+    "(\u{fffd}/\u{fffd}",
+    "BZh",
+    "\u{fffd}7zXZ",
+    "PK\x03\x04",
+    "7z\u{fffd}",
+    "\x04\"M\x18",
+];
+
 /// The reason why a file is not text.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum TextError {
@@ -18,7 +30,7 @@ pub enum TextError {
         /// Counted from 1.
         line: usize,
     },
-    /// The start of the file has zero bytes.
+    /// The file does not begin like text.
     #[error(
         "the file is binary, compressed, UTF-32, or UTF-16 without a byte-order mark; \
          decompress it, or save it as UTF-8"
@@ -41,7 +53,11 @@ impl DecodedText {
     /// The file does not even begin like text.
     pub fn new(mut text: String, has_errors: bool) -> Result<Self, TextError> {
         // A log that was truncated under its writer begins with zeros.
-        if text.trim_start_matches('\0').chars().take(START_CHARS).any(|it| it == '\0') {
+        let start = text.trim_start_matches('\0').chars().take(START_CHARS);
+        let (chars, zeros) = (start.clone().count(), start.filter(|it| *it == '\0').count());
+        // A log may print a zero byte. In UTF-16, a text of ASCII is valid UTF-8 and half zeros.
+        let has_other_encoding = zeros > 0 && (has_errors || 4 * zeros > chars);
+        if has_other_encoding || has_errors && COMPRESSED.iter().any(|it| text.starts_with(it)) {
             return Err(TextError::Binary);
         }
         if text.contains('\r') {
@@ -119,6 +135,29 @@ mod tests {
         for bytes in unmarked.into_iter().chain(utf32).chain([b"\x1f\x8b\x08\0".into()]) {
             assert_eq!(DecodedText::decode(&bytes), Err(TextError::Binary), "{bytes:?}");
         }
+    }
+
+    #[test]
+    fn a_compressed_file_is_refused_even_without_a_zero_in_its_header() {
+        let headers: [&[u8]; 7] = [
+            b"\x1f\x8b\x08\x08\x11\x22\x33\x44\x02\x03server-1-TestInitialElection.log",
+            b"\x28\xb5\x2f\xfd\x04\x58",
+            b"BZh91AY&SY",
+            b"\xfd7zXZ",
+            b"PK\x03\x04",
+            b"7z\xbc\xaf\x27\x1c",
+            b"\x04\x22\x4d\x18",
+        ];
+        for header in headers {
+            let file = [header, b"\xc3\x28\x91"].concat();
+            assert_eq!(DecodedText::decode(&file), Err(TextError::Binary), "{header:?}");
+        }
+    }
+
+    #[test]
+    fn a_log_may_print_zero_bytes() {
+        let log = "10:00:00.050000 put key=\0\0\0\x01\n";
+        assert_eq!(exact(log.as_bytes()).as_deref(), Ok(log));
     }
 
     #[test]

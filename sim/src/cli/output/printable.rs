@@ -47,6 +47,6 @@ mod tests {
     #[test]
     fn only_our_own_colours_reach_a_terminal() {
         let shown = printable_with_colours("\x1b[31ma\x1b[2J\x1b]0;b\x07\u{202e}\x1b[0m");
-        assert_eq!(shown, "\x1b[31ma\\u001b[2J\\u202e\x1b[0m");
+        assert_eq!(shown, "\x1b[31ma\\u001b[2J\\u001b]0;b\\u0007\\u202e\x1b[0m");
     }
 }
