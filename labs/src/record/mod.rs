@@ -476,7 +476,11 @@ fn link_program(program: &Path, link: PathBuf) -> io::Result<()> {
 }
 
 fn copy_data_files(from: &Path, to: &Path) -> Result<()> {
-    for entry in WalkDir::new(from).into_iter().filter_entry(|it| it.file_name() != ".git") {
+    // The walk reports a linked root as a link, and not as a folder.
+    fs::create_dir_all(to).map_err(Error::at(to))?;
+    for entry in
+        WalkDir::new(from).min_depth(1).into_iter().filter_entry(|it| it.file_name() != ".git")
+    {
         let entry = entry?;
         let (path, metadata) = (entry.path(), entry.metadata()?);
         let copy = to.join(path.strip_prefix(from).unwrap_or(path));
@@ -516,4 +520,21 @@ fn wait(command: &mut Command, must_stop: impl Fn() -> bool) -> io::Result<Optio
     }
     child.kill()?;
     child.wait().map(|_| None)
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_data_of_a_linked_package_is_copied() {
+        let folder = tempfile::TempDir::new().unwrap();
+        let [real, link, copy] = ["real", "link", "copy"].map(|name| folder.path().join(name));
+        fs::create_dir(&real).unwrap();
+        fs::write(real.join("words.txt"), "raft").unwrap();
+        std::os::unix::fs::symlink(&real, &link).unwrap();
+        copy_data_files(&link, &copy).unwrap();
+        assert_eq!(fs::read_to_string(copy.join("words.txt")).unwrap(), "raft");
+    }
 }
