@@ -63,3 +63,13 @@ test("a rewind to before a peer was added ends its selection", async (t) => {
   assert.equal(await page.getByRole("button", { name: /^Peer 6,/ }).getAttribute("aria-pressed"), "false");
   await assertSound(page, browser);
 });
+
+test("on a phone, a tap on the name of a setting flips its switch", async (t) => {
+  const browser = await launch(t, { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true });
+  const page = await open(browser, await serve(t), QUERY);
+  await more(page, "Settings");
+  const preVote = panel(page).getByRole("switch", { name: "Pre-vote" });
+  const before = await preVote.isChecked();
+  await panel(page).locator("label", { hasText: /^Pre-vote$/ }).tap();
+  await preVote.and(panel(page).getByRole("switch", { checked: !before })).waitFor();
+});

@@ -119,6 +119,11 @@ test("code from a link waits for a click, and never replaces a draft", async (t)
   assert.deepEqual(await keptDrafts(reader), ["// mine", "// theirs, edited"]);
   assert.match(new URL(reader.url()).hash, /^#write=1&draft=[\w-]+$/);
 
+  const newcomer = await open(await launch(t), url + linkTo("// theirs"));
+  await codeBox(newcomer).getByText("// theirs").waitFor();
+  await press(newcomer, "My draft");
+  await codeBox(newcomer).getByText("// theirs").waitFor({ state: "detached" });
+
   for (const damaged of [link.slice(0, -9), `${url}#write=99&code=%%%`, url + linkTo(" ".repeat(200_001))]) {
     await reader.goto(damaged);
     await reader.getByText("damaged or cut short").waitFor();

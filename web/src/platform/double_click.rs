@@ -9,7 +9,7 @@ use std::cell::RefCell;
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, MouseEvent};
+use web_sys::{Element, HtmlLabelElement, MouseEvent};
 
 use super::window::is_touched;
 
@@ -30,9 +30,11 @@ impl Click {
     fn of(event: &MouseEvent) -> Self {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let around = |selector| target.as_ref()?.closest(selector).ok()?;
+        // A label passes its click on to its field, so the two are one control.
+        let label = around("label").map(JsCast::unchecked_into::<HtmlLabelElement>);
+        let field = label.and_then(|label| label.control()).map(Element::from);
         Self {
-            // A label passes its click on to its field, so the two are one control.
-            control: around("label").or_else(|| around("button, a, summary, input, [role=button]")),
+            control: field.or_else(|| around("button, a, summary, input, [role=button]")),
             repeats: around("[data-repeats], label, input").is_some(),
             at_ms: event.time_stamp(),
             point: (event.client_x(), event.client_y()),

@@ -179,6 +179,8 @@ export class Workspace {
   // Drafts
 
   openOwnDraft() {
+    // Only a draft that was left tells whether it came from a link.
+    this.#leaveDraft();
     this.openDraft(ownDraft() ?? untouchedDraft() ?? this.#fromSkeleton());
   }
 
