@@ -11,6 +11,12 @@ use crate::invariants::last_word;
 #[derive(Clone, Copy, Debug)]
 pub struct Digest(u64);
 
+impl Default for Digest {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl Digest {
     pub const fn new() -> Self {
         Self(0xCBF2_9CE4_8422_2325)

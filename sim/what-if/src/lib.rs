@@ -2,7 +2,7 @@
 //! how does a leader repair a follower?
 //!
 //! The answers are about the Raft of the paper, in a cluster in which nobody leads, no message is
-//! under way and the members never change. Each "it can happen" comes with the [rounds](round) that
+//! under way and the members never change. Each "it can happen" comes with the rounds that
 //! make it happen, and each "it cannot" rests on an argument at the top of its file.
 //!
 //! | file | content |

@@ -205,7 +205,7 @@ pub(super) fn ask_judge(
     };
     let on_failure = move |why| failed(Err(JobFailure::Worker(why)));
     // Unlike a worker's text, the typed error can be told in the user's language.
-    let started = (World::validate_scenario(&scenario).map_err(JobFailure::Refused))
+    let started = (World::validate_scenario(scenario).map_err(JobFailure::Refused))
         .and_then(|()| WorkerHandle::start(on_news, on_failure).map_err(JobFailure::Worker));
     match started {
         Ok(worker) => {

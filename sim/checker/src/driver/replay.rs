@@ -46,7 +46,7 @@ pub enum ReplayDifference {
 
 impl Run {
     /// Replays a run from its stored answers, so it does not need the user's Raft program.
-    /// [`verify_answers`] also checks that the result is the stored run.
+    /// [`StoredRun::verify_answers`] also checks that the result is the stored run.
     ///
     /// # Errors
     /// The plan is not valid, or leads to other questions than the stored ones.

@@ -1,8 +1,8 @@
 //! The invariants of Raft, checked after every event.
 //!
 //! The world reports each change as a [`Fact`]. Every invariant is a function that compares the
-//! fact with the [`CheckerState`], which has all earlier facts, and returns a violation or nothing.
-//! The function itself remembers nothing. Then the fact is added to the [`CheckerState`].
+//! fact with the `CheckerState`, which has all earlier facts, and returns a violation or nothing.
+//! The function itself remembers nothing. Then the fact is added to the `CheckerState`.
 //!
 //! Normally the first violation ends the run, because later violations may be only its
 //! consequences. To show these consequences, a scenario can name one invariant. The run then

@@ -21,7 +21,7 @@ pub enum RecordedInput<'a> {
 /// A peer's latest work.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reaction<'a> {
-    /// Its last Ready that did more than exchange heartbeats. [`inputs_of`] has the cause.
+    /// Its last Ready that did more than exchange heartbeats. [`Recording::inputs_of`] has the cause.
     Ready(&'a RecordedReady),
     /// The recording has no such Ready.
     Lines {

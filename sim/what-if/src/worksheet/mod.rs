@@ -1,7 +1,7 @@
 //! The state of the page's view "What if", and what each click or key does to it.
 //!
 //! All of this runs in a worker, so that the page neither loads it at its start nor waits for it.
-//! The page sends an [`Action`], and draws the [`View`](view::View) that comes back.
+//! The page sends an [`Action`], and draws the [`View`] that comes back.
 
 mod cards;
 mod edit;

@@ -1,7 +1,7 @@
 //! The bug zoo: clusters with one deliberate bug each, to prove that the invariants notice it.
 //!
 //! A bug is a [`ClusterVariant`]: a core or a store with one rule replaced, or a driver that makes
-//! a mistake. A scenario names its bug by number, so [`ClusterVariant::of`] is defined here.
+//! a mistake. A scenario names its bug by number, so `ClusterVariant::of` is defined here.
 //! `docs/extending.md` shows how to add a bug.
 //!
 //! | file | what it holds |

@@ -77,7 +77,7 @@ impl Verdict {
 /// judge then checks that the cluster recovers (liveness): it cuts links, isolates a follower and
 /// crashes a minority.
 ///
-/// The cluster gets `variant`, even if the scenario names a bug. [`Scenario::variant`] returns the
+/// The cluster gets `variant`, even if the scenario names a bug. `ClusterVariant::of` returns the
 /// variant for that bug.
 ///
 /// # Errors

@@ -102,7 +102,7 @@ pub enum LinkError {
     /// The link or the file is too long.
     #[error("{what} is {bytes} bytes, which exceeds the limit of {max}")]
     TooLong {
-        /// [`LinkError::LINK`] or [`LinkError::FILE`].
+        /// `LinkError::LINK` or [`LinkError::FILE`].
         what: &'static str,
         /// The actual length.
         bytes: usize,
@@ -183,7 +183,7 @@ impl SharedRun {
     }
 
     /// Runs the scenario to its moment, or to [`end_us`](Self::end_us) if it has none. This may
-    /// take long. To run it in steps, create the world and call [`Moment::approach`].
+    /// take long. To run it in steps, create the world and call [`World::approach`].
     ///
     /// # Errors
     /// Returns an error if the scenario is not valid.
@@ -241,7 +241,7 @@ impl SharedRun {
     /// Reads a file that contains JSON or a link.
     ///
     /// # Errors
-    /// See [`from_text`](Self::from_text). The text may have at most [`FILE_BYTES_MAX`] bytes.
+    /// See [`from_text`](Self::from_text). The text may have at most `FILE_BYTES_MAX` bytes.
     pub fn from_file(text: &str) -> Result<Self, LinkError> {
         at_most(LinkError::FILE, text.len(), FILE_BYTES_MAX)?;
         Self::from_text(text)

@@ -1,6 +1,6 @@
 //! The eleven stages in which a student writes a Raft and its store. The *checks* of a stage are directed scenarios
 //! and ranges of random runs that need nothing of a later stage. The page and the terminal make the
-//! same runs, and one [`Tally`](tally::Tally) decides for both.
+//! same runs, and one [`Tally`] decides for both.
 
 mod job;
 mod live;

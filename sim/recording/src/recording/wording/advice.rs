@@ -48,7 +48,7 @@ impl Recording {
         message.advice_on_effect(self, &usual, style)
     }
 
-    /// [`advice_on`] in English, for a report that lists the wrong message among its facts.
+    /// [`Self::advice_on`] in English, for a report that lists the wrong message among its facts.
     pub fn advice_after_facts(&self, finding: &Finding) -> String {
         let style = TextStyle::English;
         let Some(message) = finding.message_before() else {

@@ -28,7 +28,7 @@ impl Observation {
 }
 
 impl Notation {
-    /// [`Message::sentence`] in this notation.
+    /// `Message::sentence` in this notation.
     pub fn message(self, message: &Message, from: u64, style: TextStyle) -> String {
         let (from, to, details) =
             (self.name(from), self.name(message.to), message.details(style).join(", "));

@@ -5,7 +5,7 @@
 //! and return a violation if the cluster does not do what it should. They change the world: clone
 //! it first if you still need it.
 //!
-//! *Soon* means within [`TIMEOUTS`] election time-outs. A peer that was away for long gets more
+//! *Soon* means within `TIMEOUTS` election time-outs. A peer that was away for long gets more
 //! time: a round trip for every few entries that it lacks.
 
 mod hard_elections;

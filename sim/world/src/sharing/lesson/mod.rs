@@ -228,7 +228,7 @@ impl Lesson {
         in_range(Quantity::NumberOfSteps, self.steps.len() as u64, 1, STEPS_MAX as u64)?;
         for step in &self.steps {
             if let Some(scenario) = &step.scenario {
-                World::validate_scenario(&scenario)?;
+                World::validate_scenario(scenario)?;
                 stores = scenario.at_end().stores();
             }
             let solution = step.solution.iter().map(|it| &it.command);

@@ -37,7 +37,7 @@ pub const HEADER_BYTES_MAX: usize = 32 << 20;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Header {
-    /// The version of the format, see [`TRACE_VERSION`].
+    /// The version of the format, see `TRACE_VERSION`.
     pub trace: u32,
     /// The version of the program that wrote the trace. The first version did not write this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -92,7 +92,7 @@ impl KeptOperation {
 }
 
 impl World {
-    /// Remembers all requests that end from now on, for [`history`](Self::history).
+    /// Remembers all requests that end from now on, for `history`.
     pub fn keep_history(&mut self) {
         self.past.get_or_insert_with(|| KeptHistory::with_room(Some(usize::MAX)));
     }
