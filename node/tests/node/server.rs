@@ -45,6 +45,8 @@ fn each_route_replies_as_the_manual_says() {
         ("DELETE /kv/b", "", r#"{"expected":"1"}"#, 400, "no body"),
         ("POST /command?dry_run=true", "", r#"{"put":["b",""]}"#, 400, "query"),
         ("PUT /kv/b", "content-encoding: gzip\r\n", "3", 400, "content-encoding"),
+        ("PUT /kv/b", "content-encoding: identity\r\n", "2", 200, "{}"),
+        ("PUT /kv/b?", "", "2", 200, "{}"),
         ("GET /kv?end=b%FF", "", "", 400, "UTF-8"),
         ("GET /status", "", "", 200, r#""leader":1"#),
         ("GET /health", "", "", 200, "true"),
