@@ -22,6 +22,7 @@ impl Hash {
     }
 
     /// Hashes bytes with their length, so that `ab, c` and `a, bc` differ.
+    #[inline]
     pub fn bytes(self, bytes: &[u8]) -> Self {
         let (words, _) = bytes.as_chunks::<8>();
         let mut hash = self.number(bytes.len() as u64);
@@ -38,6 +39,7 @@ impl Hash {
 
 /// Returns the bytes after the last whole word, as a little-endian number. This is faster than
 /// copying them into an array of zeros.
+#[inline]
 pub(crate) fn last_word(bytes: &[u8]) -> u64 {
     match (bytes.last_chunk(), bytes.len() % 8) {
         (_, 0) => 0,

@@ -129,11 +129,13 @@ impl Checker {
     }
 
     /// The peer's log in memory, according to the facts so far.
+    #[inline]
     pub fn log(&self, peer: u64) -> &Terms {
         &self.seen.peer(peer).log
     }
 
     /// The peer's latest state in memory.
+    #[inline]
     pub fn state(&self, peer: u64) -> &State {
         &self.seen.peer(peer).state
     }
@@ -141,6 +143,7 @@ impl Checker {
     /// Returns the last reported match index and next index that the leader `peer` has for another
     /// peer. `position` selects that other peer: the peers are in the order of their first
     /// [`Fact::Progress`].
+    #[inline]
     pub fn progress(&self, peer: u64, position: usize) -> Option<&FollowerProgress> {
         self.seen.peer(peer).progress.get(position)
     }

@@ -13,6 +13,7 @@ impl WorldRng {
     }
 
     /// A number in `0..bound`; 0 if `bound` is 0. The bias is below `bound / 2^64`.
+    #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
         let product = u128::from(self.0.next_u64()) * u128::from(bound);
         (product >> 64) as u64
@@ -30,6 +31,7 @@ impl WorldRng {
     }
 
     /// Draws a position in a list of this length. 0 if the list is empty.
+    #[inline]
     pub fn position(&mut self, length: usize) -> usize {
         // The number is less than `length`, so it fits into `usize`.
         usize::try_from(self.below(length as u64)).unwrap_or_default()
@@ -37,6 +39,7 @@ impl WorldRng {
 
     /// Draws a position in a list of this length, in proportion to its weight. Returns none if all
     /// weights are 0.
+    #[inline]
     pub fn weighted(&mut self, length: usize, weight: &dyn Fn(usize) -> u64) -> Option<usize> {
         let drawn = self.below((0..length).map(weight).sum());
         let mut sum = 0;
