@@ -46,7 +46,7 @@ fn each_route_replies_as_the_manual_says() {
         ("POST /command?dry_run=true", "", r#"{"put":["b",""]}"#, 400, "query"),
         ("PUT /kv/b", "content-encoding: gzip\r\n", "3", 400, "content-encoding"),
         ("PUT /kv/b", "content-encoding: identity\r\n", "2", 200, "{}"),
-        ("PUT /kv/b?", "", "2", 200, "{}"),
+        ("POST /command?", "", r#"{"put":["c",""]}"#, 200, "{}"),
         ("GET /kv?end=b%FF", "", "", 400, "UTF-8"),
         ("GET /status", "", "", 200, r#""leader":1"#),
         ("GET /health", "", "", 200, "true"),

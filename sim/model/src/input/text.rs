@@ -57,7 +57,7 @@ impl DecodedText {
         let (chars, zeros) = (start.clone().count(), start.filter(|it| *it == '\0').count());
         // A log may print a zero byte. In UTF-16, a text of ASCII is valid UTF-8 and half zeros.
         let has_other_encoding = zeros > 0 && (has_errors || 4 * zeros > chars);
-        if has_other_encoding || has_errors && COMPRESSED.iter().any(|it| text.starts_with(it)) {
+        if has_other_encoding || COMPRESSED.iter().any(|it| text.starts_with(it)) {
             return Err(TextError::Binary);
         }
         if text.contains('\r') {
