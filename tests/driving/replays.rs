@@ -8,7 +8,8 @@ use std::cell::Cell;
 use raft_core::confchange::{Changer, restore};
 use raft_core::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 use raft_core::eraftpb::{
-    ConfChangeV2, ConfState, Entry, HardState, Message, MessageType, Snapshot, StatedMembers,
+    ConfChangeV2, ConfState, Entry, HardState, Message, MessageType, Snapshot, SnapshotMetadata,
+    StatedMembers,
 };
 use raft_core::prost::Message as _;
 use raft_core::{
@@ -34,6 +35,8 @@ const BARE: Driver = Driver { names_index: false, has_snapshot: false, skips: fa
 struct Disk {
     log: MemStorage,
     driver: Driver,
+    /// A snapshot with the members that a replay has returned.
+    from_replay: Option<Snapshot>,
     entries_read: Cell<usize>,
 }
 
@@ -72,7 +75,7 @@ impl Storage for Disk {
 
     fn snapshot(&self) -> Result<Snapshot, StorageError> {
         let snapshot = self.log.snapshot().ok().filter(|_| self.driver.has_snapshot);
-        snapshot.ok_or(StorageError::SnapshotTemporarilyUnavailable)
+        self.from_replay.clone().or(snapshot).ok_or(StorageError::SnapshotTemporarilyUnavailable)
     }
 
     fn members_index(&self) -> Option<u64> {
@@ -149,7 +152,8 @@ impl History {
 
     /// The disk of a peer that has stored its members up to `stored`.
     fn disk(&self, driver: Driver, stored: u64, commit: u64) -> Disk {
-        let mut disk = Disk { log: MemStorage::new(), driver, entries_read: Cell::new(0) };
+        let (log, entries_read) = (MemStorage::new(), Cell::new(0));
+        let mut disk = Disk { log, driver, from_replay: None, entries_read };
         disk.store(0, self.at(0).clone());
         disk.log.append(&self.entries).unwrap();
         disk.log.set_hard_state(HardState { term: 1, vote: 0, commit });
@@ -261,6 +265,40 @@ fn every_replay_ends_with_the_members_of_the_first_run() {
 #[test]
 fn a_few_replays_end_with_the_members_of_the_first_run() {
     check_replays(100);
+}
+
+/// Takes a snapshot at `end` in a replay, applies the whole log, and restarts from that snapshot.
+fn members_after_a_snapshot_in_a_replay(
+    history: &History,
+    stored: u64,
+    end: u64,
+) -> Result<ConfState> {
+    let (driver, last) = (Driver { names_index: true, ..BARE }, history.last());
+    let mut node = restart(history.disk(driver, stored, last), 0, 0)?;
+    let conf_state = history.replay(&mut node, 0, end)?.pop().map(|(_, members)| members);
+    let metadata = Some(SnapshotMetadata { conf_state, index: end, term: 1 });
+    let from_replay = Some(Snapshot { metadata, ..Snapshot::default() });
+    let mut disk = Disk { from_replay, ..node.store().clone() };
+    for _ in 0..2 {
+        node = restart(disk, end, 0)?;
+        history.replay(&mut node, 0, last)?;
+        disk = node.store().clone();
+    }
+    Ok(node.raft().tracker().conf_state())
+}
+
+#[test]
+fn a_snapshot_from_a_replay_of_old_changes_survives_later_changes() {
+    // In seed 652 the wrong members lead to the stored ones, unless a change is refused.
+    for seed in (0..100).chain([652]) {
+        let history = History::random(&mut Rng::new(seed));
+        let last = history.last();
+        for (stored, end) in (1..=last).flat_map(|stored| (1..stored).map(move |end| (stored, end)))
+        {
+            let members = members_after_a_snapshot_in_a_replay(&history, stored, end);
+            assert_eq!(members.as_ref(), Ok(history.at(last)), "seed {seed}, {stored}, {end}");
+        }
+    }
 }
 
 #[test]
