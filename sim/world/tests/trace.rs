@@ -51,7 +51,11 @@ fn the_same_run_is_found_to_be_the_same() {
     let lines = lines(&scenario());
     let totals = compare(&lines).unwrap();
     assert_eq!(totals.violation, None);
-    assert!(verify(&mut lines.join("\r\n").as_bytes()).is_ok(), "as other systems end lines");
+    for (end, capacity) in [("\r\n", 1), ("\r\n", 4096), ("\r", 1), ("\r", 4096)] {
+        let text = lines.join(end) + end;
+        let mut file = std::io::BufReader::with_capacity(capacity, text.as_bytes());
+        assert!(verify(&mut file).is_ok(), "{end:?}, read by {capacity}");
+    }
     let inside = Header { inside: true, ..Header::new(&scenario()) };
     let inside: Vec<_> = Trace::new(inside).unwrap().collect();
     assert!(inside.len() > lines.len());

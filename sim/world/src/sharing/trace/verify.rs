@@ -1,11 +1,11 @@
 //! Verifies a trace: runs its scenario again and compares every line.
 //!
-//! Lines are compared byte for byte, and end with LF or CR LF. A line that is missing or extra is a
-//! difference, too. If another version wrote the trace and its run differs,
+//! Lines are compared byte for byte, and end with LF, CR LF or CR. A line that is missing or extra is
+//! a difference, too. If another version wrote the trace and its run differs,
 //! `raft-sim verify --json` prints `program` and `difference` (`line`, `event`, `was`, `is`), and
 //! the page opens the trace at the first difference.
 
-use std::io::{self, BufRead, Read as _};
+use std::io::{self, BufRead};
 
 use raft_model::input::json::from_json;
 use raft_model::scenario::ScenarioError;
@@ -239,16 +239,12 @@ pub fn verify(from: &mut dyn BufRead) -> Result<Totals, TraceError> {
         number += 1;
         bytes.clear();
         let bytes_max = if verifier.is_none() { HEADER_BYTES_MAX } else { LINE_BYTES_MAX };
-        // Read three more bytes: two for the line end, and one to detect a line that is too long.
-        from.take(bytes_max as u64 + 3).read_until(b'\n', &mut bytes)?;
-        if bytes.is_empty() {
+        if !read_line(from, bytes_max, &mut bytes)? {
             let empty = TraceError::Header("the file is empty".into());
             return verifier.map_or(Err(empty), Verifier::finish);
         }
         // Invalid UTF-8 needs no error of its own: the line then differs from the line of the run.
-        let text = String::from_utf8_lossy(&bytes);
-        let text = text.strip_suffix('\n').unwrap_or(&text);
-        let text = text.strip_suffix('\r').unwrap_or(text);
+        let text = &*String::from_utf8_lossy(&bytes);
         if text.len() > bytes_max {
             return Err(TraceError::Long(number));
         }
@@ -258,4 +254,23 @@ pub fn verify(from: &mut dyn BufRead) -> Result<Totals, TraceError> {
             Some(verifier) => verifier.line(text)?,
         }
     }
+}
+
+/// Reads a line without its end, or more than `bytes_max` of it. Returns false after the last line.
+fn read_line(from: &mut dyn BufRead, bytes_max: usize, line: &mut Vec<u8>) -> io::Result<bool> {
+    while line.len() <= bytes_max {
+        let ahead = from.fill_buf()?;
+        let length = ahead.iter().take_while(|byte| !b"\r\n".contains(byte)).count();
+        let end = ahead.get(length).copied();
+        line.extend_from_slice(&ahead[..length]);
+        from.consume(length + usize::from(end.is_some()));
+        match end {
+            None if length == 0 => return Ok(!line.is_empty()),
+            None => continue,
+            Some(b'\r') if from.fill_buf()?.starts_with(b"\n") => from.consume(1),
+            Some(_) => {}
+        }
+        break;
+    }
+    Ok(true)
 }
