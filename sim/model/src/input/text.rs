@@ -54,9 +54,11 @@ impl DecodedText {
     pub fn new(mut text: String, has_errors: bool) -> Result<Self, TextError> {
         // A log that was truncated under its writer begins with zeros.
         let start = text.trim_start_matches('\0').chars().take(START_CHARS);
-        let (chars, zeros) = (start.clone().count(), start.filter(|it| *it == '\0').count());
+        let count = |wanted| start.clone().filter(|it| *it == wanted).count();
+        let (chars, zeros) = (start.clone().count(), count('\0'));
+        let is_invalid = has_errors && count(char::REPLACEMENT_CHARACTER) > 0;
         // A log may print a zero byte. In UTF-16, a text of ASCII is valid UTF-8 and half zeros.
-        let has_other_encoding = zeros > 0 && (has_errors || 4 * zeros > chars);
+        let has_other_encoding = zeros > 0 && (is_invalid || 4 * zeros > chars);
         if has_other_encoding || COMPRESSED.iter().any(|it| text.starts_with(it)) {
             return Err(TextError::Binary);
         }
@@ -158,6 +160,8 @@ mod tests {
     fn a_log_may_print_zero_bytes() {
         let log = "10:00:00.050000 put key=\0\0\0\x01\n";
         assert_eq!(exact(log.as_bytes()).as_deref(), Ok(log));
+        let with_invalid_byte = [log.as_bytes(), b"10:00:00.060000 get key=\xff\n"].concat();
+        assert!(DecodedText::decode(&with_invalid_byte).unwrap().lossy().starts_with(log));
     }
 
     #[test]
