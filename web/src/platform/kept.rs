@@ -87,7 +87,11 @@ impl KeptWork {
         if stored == self.seen {
             return None;
         }
-        let needs_undo = !self.is_saved() || self.own_copy == OwnCopy::Written && stored.is_none();
+        let needs_undo = !self.is_saved()
+            || match &stored {
+                Some(text) => self.seen.is_some() && !self.was_announced(text),
+                None => self.own_copy == OwnCopy::Written,
+            };
         (self.seen, self.own_copy) = (stored, OwnCopy::Read);
         Some(ChangedElsewhere { needs_undo })
     }
@@ -98,8 +102,7 @@ impl KeptWork {
         if self.follow().is_some() && self.seen.is_some() && self.seen != text {
             return Some(ChangedElsewhere { needs_undo: true });
         }
-        let is_stored =
-            |text: &String| self.text() == Some(text) || Kept::ForAllTabs.set(&self.key, text);
+        let is_stored = |text: &String| self.text() == Some(text) || self.announce_and_set(text);
         match text.filter(is_stored) {
             Some(text) => (self.seen, self.own_copy) = (Some(text), OwnCopy::Written),
             None => self.own_copy = OwnCopy::Unsaved,
@@ -107,11 +110,32 @@ impl KeptWork {
         None
     }
 
+    /// A tab of 0.7.0 or earlier writes without reading first, and announces nothing. The replaced
+    /// text is named, too, because another tab may look between the two writes.
+    fn announce_and_set(&self, text: &str) -> bool {
+        let checksums = [self.text().unwrap_or_default(), text].map(checksum).join(" ");
+        Kept::ForAllTabs.set(&self.announcement_key(), &checksums);
+        Kept::ForAllTabs.set(&self.key, text)
+    }
+
+    fn was_announced(&self, text: &str) -> bool {
+        let checksums = Kept::ForAllTabs.get(&self.announcement_key()).unwrap_or_default();
+        checksums.split(' ').any(|it| it == checksum(text))
+    }
+
+    fn announcement_key(&self) -> String {
+        format!("checksums-of-{}", self.key)
+    }
+
     /// Call [`follow`](Self::follow) first, so that the Undo holds what is removed.
     pub(crate) fn remove(&mut self) {
         Kept::ForAllTabs.remove(&self.key);
         (self.seen, self.own_copy) = (None, OwnCopy::Read);
     }
+}
+
+fn checksum(text: &str) -> String {
+    crc32fast::hash(text.as_bytes()).to_string()
 }
 
 /// Calls `changed` whenever another tab may have changed localStorage.
