@@ -13,6 +13,7 @@ mod progress;
 mod reads;
 mod ready;
 mod restarts;
+mod settings;
 mod snapshots;
 mod writes;
 
