@@ -89,8 +89,11 @@ test("a draft that a tab of 0.7.0 overwrites comes back with Undo", async (t) =>
   const older = await stored(second, DRAFT);
   await field(first, "Title").fill("Week ten");
   await shows(second, "Week ten");
-  await second.evaluate(([key, text]) => localStorage.setItem(key, text.replace("nine", "eight")), [DRAFT, older]);
-  await shows(first, "Week eight");
+  // More edits than the page keeps Undos.
+  for (let week = 1; week <= 25; week++) {
+    await second.evaluate(([key, text]) => localStorage.setItem(key, text), [DRAFT, older.replace("nine", week)]);
+    await shows(first, `Week ${week}`);
+  }
   await undo(first);
   await shows(first, "Week ten");
   assert.equal((await draft(first)).scene.title, "Week ten");

@@ -50,6 +50,9 @@ pub(crate) struct KeptWork {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum OwnCopy {
     Read,
+    /// Taken over from a tab of 0.7.0 or earlier. Its further edits need no Undo: one for each key
+    /// would push out the Undo that holds this tab's work.
+    Unannounced,
     Written,
     Unsaved,
 }
@@ -87,12 +90,15 @@ impl KeptWork {
         if stored == self.seen {
             return None;
         }
-        let needs_undo = !self.is_saved()
-            || match &stored {
-                Some(text) => self.seen.is_some() && !self.was_announced(text),
-                None => self.own_copy == OwnCopy::Written,
-            };
-        (self.seen, self.own_copy) = (stored, OwnCopy::Read);
+        let is_unannounced = stored.as_ref().is_some_and(|text| !self.was_announced(text));
+        let needs_undo = match self.own_copy {
+            OwnCopy::Read => is_unannounced && self.seen.is_some(),
+            OwnCopy::Unannounced => false,
+            OwnCopy::Written => is_unannounced || stored.is_none(),
+            OwnCopy::Unsaved => true,
+        };
+        self.own_copy = if is_unannounced { OwnCopy::Unannounced } else { OwnCopy::Read };
+        self.seen = stored;
         Some(ChangedElsewhere { needs_undo })
     }
 
