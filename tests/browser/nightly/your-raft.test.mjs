@@ -40,15 +40,20 @@ flow("the files of three peers are one recording", async (page) => {
   await button(await tool(page, "Your lab"), "Your recordings (1)").waitFor();
 });
 
-flow("a damaged file shows the rest, and a useless one changes nothing", async (page) => {
+flow("a damaged file shows the rest, and a useless one closes it and loses nothing", async (page) => {
   const text = recording("TestCut").replace('"do":"apply"', '"do":apply').slice(0, -9);
   await choose(page, { "windows.jsonl": Buffer.from(`\ufeff${text}`, "utf16le").subarray(0, -1) });
   await notice(page, /lines skipped: 1\b.*truncated.* line 92/);
+  await shown(page, "TestCut");
   const picture = await readFile(source("www/icon-192.png"));
   await choose(page, { "a.png": picture, empty: "", newer: '{"recording":2}' });
   await notice(page, /a\.png [^:]*: [^.]*binary/);
   await notice(page, /empty [^:]*: [^.]*empty/);
   await notice(page, /newer [^:]*: [^.]*version 2/);
+  // Its verdict would pass for that of the refused files.
+  await page.getByText("Your Raft in TestCut").waitFor({ state: "detached" });
+  await button(await tool(page, "Your lab"), "Your recordings (1)").click();
+  await button(page, /^TestCut/).click();
   await shown(page, "TestCut");
 });
 
