@@ -104,6 +104,8 @@ async function lookAtMenu(page, look) {
 async function lookAtRecordings(page, look) {
   await drop(page, { "test.log": PLAIN_LOG, "raft.patterns": PATTERN });
   await page.locator(".log-lines .understood").first().waitFor();
+  // The log is shown once it is saved. On a slow disk, it would take the place of the example.
+  await page.locator(".toolbar").getByText("test.log").waitFor({ state: "attached" });
   await look("the patterns of a log");
   await address(page, { recording: "example" });
   await page.locator(".your-raft .acts .main").click();
