@@ -46,7 +46,7 @@ fn embed_page() -> Result<()> {
     if lacks_editor(&page)? {
         println!(
             "cargo::warning=the playground was built without the \"Write your Raft\" editor. To \
-             include it, install Node.js 20 or newer with npm, then reinstall"
+             include it, install Node.js 26 or newer with npm, then reinstall"
         );
     }
     let mut rows = String::new();

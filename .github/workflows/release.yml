@@ -47,7 +47,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: rustup which rustc || rustup toolchain install
       - run: cargo xtask dist
       - uses: actions/upload-artifact@v6

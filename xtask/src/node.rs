@@ -8,27 +8,21 @@ use anyhow::Result;
 use crate::packages::{Package, System};
 use crate::sh;
 
-/// What the build of the page needs.
-const NODE: Package = Package {
-    name: "Node.js 20 or newer, with npm",
+/// The `engines` of each `package.json`. npm refuses an older version.
+const OLDEST: u32 = 26;
+
+/// What the tests and the build of the page need.
+pub(crate) const NODE: Package = Package {
+    name: "Node.js 26 or newer, with npm",
+    // The packages of Debian, Ubuntu and Fedora are older.
     packages: &[
-        (System::Debian, "nodejs npm"),
-        (System::Ubuntu, "nodejs npm"),
-        (System::Fedora, "nodejs npm"),
         (System::Arch, "nodejs npm"),
         (System::Mac, "node"),
-        (System::Windows, "OpenJS.NodeJS.LTS"),
+        (System::Windows, "OpenJS.NodeJS"),
     ],
     elsewhere: None,
-    note: Some("If your system's Node.js is too old, get one from https://nodejs.org/en/download."),
-    is_present: || version().is_some_and(|(major, _)| major >= 20),
-};
-
-/// What the tests need.
-pub(crate) const FOR_TESTS: Package = Package {
-    name: "Node.js 20.19+, 22.13+ or 24+, with npm",
-    is_present: || version().is_some_and(suits_the_linter),
-    ..NODE
+    note: Some("Get Node.js from https://nodejs.org/en/download."),
+    is_present: || version().is_some_and(|major| major >= OLDEST),
 };
 
 #[derive(Debug)]
@@ -67,19 +61,13 @@ fn find() -> Option<Node> {
     Some(Node { node: sh::which("node")?, npm: sh::which("npm")? })
 }
 
-fn version() -> Option<(u32, u32)> {
-    major_and_minor(&sh::read(sh::command(find()?.node, Path::new(".")).arg("--version")).ok()?)
+fn version() -> Option<u32> {
+    major(&sh::read(sh::command(find()?.node, Path::new(".")).arg("--version")).ok()?)
 }
 
-/// Returns `(20, 19)` for `v20.19.2`.
-fn major_and_minor(version: &str) -> Option<(u32, u32)> {
-    let mut numbers = version.strip_prefix('v')?.split('.').map(|it| it.parse().ok());
-    numbers.next()?.zip(numbers.next()?)
-}
-
-/// The narrowest `engines` in `xtask/scripts/package-lock.json`. npm refuses any other version.
-fn suits_the_linter(version: (u32, u32)) -> bool {
-    matches!(version, (20, 19..) | (22, 13..) | (24.., _))
+/// Returns 26 for `v26.15.1`.
+fn major(version: &str) -> Option<u32> {
+    version.strip_prefix('v')?.split_once('.')?.0.parse().ok()
 }
 
 #[cfg(test)]
@@ -87,13 +75,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_tests_accept_the_versions_that_the_linter_does() {
-        let lock = include_str!("../scripts/package-lock.json");
-        assert!(lock.contains("\"^20.19.0 || ^22.13.0 || >=24\""));
-        let suits = |text: &str| major_and_minor(text).is_some_and(suits_the_linter);
-        assert!(["v20.19.0", "v22.13.1", "v24.0.0", "v26.1.0"].into_iter().all(suits));
-        assert!(
-            !["v18.20.4", "v20.0.0", "v22.12.0", "v23.11.0", "20.19.2", "v"].into_iter().any(suits)
-        );
+    fn the_packages_require_the_same_version() {
+        let manifests = [
+            include_str!("../scripts/package.json"),
+            include_str!("../../tests/browser/package.json"),
+            include_str!("../../web/editor/package.json"),
+        ];
+        for manifest in manifests {
+            assert!(manifest.contains(&format!("\"node\": \">={OLDEST}\"")), "{manifest}");
+        }
+        assert!(NODE.name.contains(&OLDEST.to_string()));
+        assert_eq!(["v26.15.1", "26.15.1", "v"].map(major), [Some(26), None, None]);
     }
 }

@@ -110,7 +110,8 @@ impl Checkers {
         let base = self.settings.join("tsconfig.json");
         let config = self.scratch.join(format!("tsconfig-{}.json", std::process::id()));
         fs::write(&config, format!("{{ \"extends\": {base:?}, \"files\": {listed:?} }}"))?;
-        let mut tsc = self.npm_program(root, "typescript/bin/tsc");
+        // The package `typescript` is an older version, whose API typescript-eslint needs.
+        let mut tsc = self.npm_program(root, "typescript-7/bin/tsc");
         let output = tsc.args(["--pretty", "false", "--project"]).arg(&config).output();
         fs::remove_file(&config)?;
         let output = output.context("cannot start tsc")?;

@@ -56,6 +56,12 @@ pub enum Error {
     Peer(#[from] raft_kv::Error),
 }
 
+impl From<redb::BackendError> for Error {
+    fn from(error: redb::BackendError) -> Self {
+        Self::Io(error.into())
+    }
+}
+
 impl Error {
     /// Converts an error of redb. redb has one error type for each kind of call, and each of them
     /// converts into `redb::Error`.
@@ -66,9 +72,9 @@ impl Error {
             redb::Error::Io(error) if is_full(&error) => Self::Full(error),
             redb::Error::Io(error) => Self::Io(error),
             redb::Error::PreviousIo => Self::Failed,
-            redb::Error::TableTypeMismatch { .. }
+            redb::Error::TableTypeMismatch(_)
             | redb::Error::TableIsMultimap(_)
-            | redb::Error::TypeDefinitionChanged { .. }
+            | redb::Error::TypeDefinitionChanged(_)
             | redb::Error::TableDoesNotExist(_) => {
                 Self::NotAStore("the database was created by another program")
             }

@@ -9,8 +9,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use raft_kv::{Batches, Engines, MemEngine};
 use redb::backends::FileBackend;
 use redb::{
-    Builder, Database, Durability, ReadTransaction, ReadableDatabase as _, StorageBackend,
-    TableDefinition, TableError, WriteTransaction,
+    Builder, CompactionMode, Database, Durability, ReadTransaction, ReadableDatabase as _,
+    ReadableTable as _, StorageBackend, TableDefinition, TableError, WriteTransaction,
 };
 
 use crate::backend::SharedBackend;
@@ -77,8 +77,7 @@ impl NativeStore {
     pub fn open(path: impl AsRef<Path>) -> Result<(Self, Engines)> {
         let file = file::open(path.as_ref())?;
         let same = file.try_clone()?;
-        let backend = FileBackend::new(file).map_err(Error::database)?;
-        let (store, engines) = Self::with_backend(backend)?;
+        let (store, engines) = Self::with_backend(FileBackend::new(file))?;
         Ok((Self { file: Some(same), ..store }, engines))
     }
 
@@ -205,7 +204,7 @@ impl NativeStore {
         let transaction = begin_write(&self.database)?;
         self.journal.put_all_in_place(&transaction, &mut self.records)?;
         transaction.commit().map_err(Error::database)?;
-        let compacted = self.database.compact().map_err(Error::database)?;
+        let compacted = self.database.compact(CompactionMode::Balanced).map_err(Error::database)?;
         self.failed = false;
         self.compacted =
             self.file.as_ref().map_or(Ok(0), |file| file.metadata().map(|m| m.len()))?;

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, OpenOptions};
-use std::io::{self, BufRead as _, BufReader};
+use std::io::{BufRead as _, BufReader};
 use std::ops::Bound;
 use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
@@ -18,9 +18,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread;
 
-use raft_kv_native::{FileBackend, NativeStore, Result, StorageBackend};
+use raft_kv_native::{BackendError, FileBackend, NativeStore, Result, StorageBackend};
 use raft_test_support::Rng;
-use redb::BackendError;
 
 use crate::support::writer::{Group, check};
 
@@ -62,15 +61,15 @@ impl Doomed {
 }
 
 impl StorageBackend for Doomed {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         self.file.len()
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         self.file.read(offset, out)
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         if self.is_last() {
             if self.seed.is_multiple_of(2) {
                 self.file.set_len(len)?;
@@ -80,14 +79,14 @@ impl StorageBackend for Doomed {
         self.file.set_len(len)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         if self.is_last() {
             die("sync");
         }
         self.file.sync_data()
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         if self.is_last() {
             let done = Rng::new(self.seed).position(data.len() + 1);
             self.file.write(offset, &data[..done])?;
@@ -96,7 +95,7 @@ impl StorageBackend for Doomed {
         self.file.write(offset, data)
     }
 
-    fn close(&self) -> io::Result<()> {
+    fn close(&self) -> Result<(), BackendError> {
         self.file.close()
     }
 
@@ -127,7 +126,7 @@ fn child() {
     let stores = paths(&dir, peers).map(|path| {
         let mut options = OpenOptions::new();
         let file = options.read(true).write(true).create(true).truncate(false).open(path).unwrap();
-        let file = FileBackend::new(file).unwrap();
+        let file = FileBackend::new(file);
         let changes_left = Arc::clone(&changes_left);
         NativeStore::with_backend(Doomed { file, changes_left, seed, stops })
     });

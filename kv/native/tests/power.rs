@@ -9,7 +9,7 @@ use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use raft_kv_native::{NativeStore, Result, StorageBackend};
+use raft_kv_native::{BackendError, NativeStore, Result, StorageBackend};
 use raft_test_support::Rng;
 
 use crate::support::writer::{Group, check, is_disk_error};
@@ -116,28 +116,28 @@ impl Disk {
 }
 
 impl StorageBackend for Disk {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         Ok(self.content.lock().unwrap().shown.len() as u64)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         let offset = usize::try_from(offset).unwrap();
         let content = self.content.lock().unwrap();
         let found = content.shown.get(offset..offset + out.len());
-        out.copy_from_slice(found.ok_or(io::ErrorKind::UnexpectedEof)?);
+        out.copy_from_slice(found.ok_or(io::Error::from(io::ErrorKind::UnexpectedEof))?);
         Ok(())
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         let operation = self.power.spend()?;
         let len = usize::try_from(len).unwrap();
         let mut content = self.content.lock().unwrap();
         content.shown.resize(len, 0);
         content.unsynced.push(Unsynced::Len(len));
-        operation.result()
+        Ok(operation.result()?)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         // An interrupted sync stores nothing here. The content after the power failure has a random
         // part of the unsynced data anyway.
         self.power.spend()?.result()?;
@@ -155,7 +155,7 @@ impl StorageBackend for Disk {
         Ok(())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let operation = self.power.spend()?;
         let offset = usize::try_from(offset).unwrap();
         let is_done = operation == Operation::Done;
@@ -163,7 +163,7 @@ impl StorageBackend for Disk {
         let mut content = self.content.lock().unwrap();
         content.shown[offset..offset + data.len()].copy_from_slice(data);
         content.unsynced.push(Unsynced::Write { offset, data: data.to_vec() });
-        operation.result()
+        Ok(operation.result()?)
     }
 }
 

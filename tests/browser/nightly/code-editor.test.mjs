@@ -375,7 +375,7 @@ test("five peers do not overlap in a window of 560 px, in any view", async (t) =
 test("a page without the editor says what to install, and one without a network says so", async (t) => {
   const browser = await launch(t);
   const cases = [
-    [{ status: 200, type: "text/javascript", body: 'export const missing = "Node.js";' }, "Install Node.js 20"],
+    [{ status: 200, type: "text/javascript", body: 'export const missing = "Node.js";' }, "Install Node.js 26"],
     [{ status: 404, type: "text/plain", body: "" }, /editor .*not .*loaded/],
   ];
   for (const [instead, text] of cases) {

@@ -17,8 +17,8 @@ texts! {
         "编辑器加载失败。请检查网络连接。"
     }
     code_editor_not_built {
-        "This page was built without the editor, which needs Node.js. Install Node.js 20 or newer, and build the page again."
-        "构建此页面时没有包含编辑器，因为它需要 Node.js。请安装 Node.js 20 或更新的版本，然后重新构建页面。"
+        "This page was built without the editor, which needs Node.js. Install Node.js 26 or newer, and build the page again."
+        "构建此页面时没有包含编辑器，因为它需要 Node.js。请安装 Node.js 26 或更新的版本，然后重新构建页面。"
     }
     live_hint {
         "Select a peer to see its fields and last lines. Drag across links to cut them."

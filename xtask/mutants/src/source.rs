@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result};
 use serde_json::Value;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
-use syn::{Arm, Attribute, Block, Expr, ImplItemFn, Item, Signature};
+use syn::{Attribute, Block, Expr, ImplItemFn, Item, PatGuard, Signature};
 
 use crate::mutant::Mutant;
 
@@ -163,9 +163,9 @@ impl Visit<'_> for Syntax {
         }
     }
 
-    fn visit_arm(&mut self, arm: &Arm) {
-        arm.guard.iter().for_each(|(_, guard)| self.add_site(guard, false));
-        visit::visit_arm(self, arm);
+    fn visit_pat_guard(&mut self, pattern: &PatGuard) {
+        self.add_site(&pattern.guard, false);
+        visit::visit_pat_guard(self, pattern);
     }
 
     fn visit_expr(&mut self, expression: &Expr) {

@@ -39,7 +39,7 @@ impl Editor {
             Err(error) if profile == Profile::Release => return Err(error),
             Err(error) => {
                 println!("  skipping the editor: {error:#}");
-                println!("  to include it, install Node.js 20 or newer with npm and rebuild");
+                println!("  to include it, install Node.js 26 or newer with npm and rebuild");
                 return Ok(Self([("index.js".into(), STAND_IN.into())].into()));
             }
         }

@@ -6,7 +6,7 @@ use super::report::Outcome;
 use super::{checks, long_checks as long};
 use crate::browser::BROWSER;
 use crate::labs::PYTHON;
-use crate::node::FOR_TESTS as NODE;
+use crate::node::NODE;
 use crate::packages::{Package, System};
 use crate::platforms::QEMU;
 use crate::project::Project;

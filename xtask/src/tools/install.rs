@@ -2,7 +2,6 @@
 //! has proved that it runs. So an interrupted install leaves no broken tool. The compiled
 //! dependencies stay for the next try.
 
-use std::env;
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -68,13 +67,11 @@ impl Tool {
         match self.source {
             Source::Npm => sh::run(&mut self.npm_install(project, stage)?)?,
             Source::Wheel | Source::GoWheel => sh::run(&mut self.pip_install(project, stage)?)?,
-            Source::Crate { flags, c_flags } => {
+            Source::Crate { flags } => {
                 if self.binstall(project, stage) {
                     return Ok(());
                 }
-                let users = env::var("CFLAGS").unwrap_or_default();
-                let c_flags = format!("{users} {c_flags}");
-                sh::run(self.cargo_install(project, stage, flags).env("CFLAGS", c_flags.trim()))?;
+                sh::run(&mut self.cargo_install(project, stage, flags))?;
             }
         }
         if !self.runs(&self.bin_dir(&stage.root), &project.root) {
@@ -182,7 +179,7 @@ mod tests {
 
     #[test]
     fn an_unfinished_install_is_not_a_tool() {
-        let dir = env::temp_dir().join(format!("xtask-stage-{}", std::process::id()));
+        let dir = std::env::temp_dir().join(format!("xtask-stage-{}", std::process::id()));
         let home = dir.join("trunk-1");
         let stage = Stage::new(&home).unwrap();
         let bin = trunk().bin_dir(&stage.root);

@@ -104,7 +104,8 @@ impl Cluster {
             Fault::ReplaceDead | Fault::ReplaceLive => {
                 let other = (victim + 1) % 3;
                 let is_live = matches!(fault, Fault::ReplaceLive);
-                let server = Some(self.unlist(victim)).filter(|_| is_live);
+                let unlisted = self.unlist(victim);
+                let server = is_live.then_some(unlisted);
                 self.machines[victim].proxy.route(server.as_ref().map(|it| it.peer));
                 let request = format!("DELETE /members/{}", statuses[victim]["id"]);
                 self.repeat(other, &request, |it| {

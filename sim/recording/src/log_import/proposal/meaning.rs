@@ -87,7 +87,7 @@ fn new_role(line: &Sentence<'_>) -> Option<Meaning> {
     });
     let (at, role) = (named.map(|at| (at, line.sense(at))))
         .or_else(|| Some((line.find(&[Win])?, Leader)))
-        .or_else(|| Some((line.find(&[StepDown])?, Follower)).filter(|_| line.has(&[Term, Leader])))
+        .or_else(|| line.has(&[Term, Leader]).then_some((line.find(&[StepDown])?, Follower)))
         .or_else(|| Some((campaigns?, Candidate)))?;
     let is_about_other = role != Follower && other.is_some_and(|other| other < at);
     let is_denied = matches!(line.before(at, 2), Not) || line.before(at, 1) == Not;
