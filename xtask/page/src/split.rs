@@ -17,7 +17,8 @@ use walrus::{
     GlobalKind, ImportedFunction, Module, RefType, TableId,
 };
 
-const ENTRY_POINT: &str = "raft_web::platform::deferred_code::DeferredCode::run";
+/// A part of each entry point's name. A hash of the crate comes before it, and types follow.
+const ENTRY_POINT: &str = "::platform::deferred_code::DeferredCode>::run::<";
 const TABLE: &str = "deferred_table";
 
 /// Returns the first module and the deferred one.
@@ -46,7 +47,7 @@ struct Links {
 impl Links {
     fn add_to(module: &mut Module) -> Result<Self> {
         let is_entry_point = |id: &FunctionId| {
-            module.funcs.get(*id).name.as_ref().is_some_and(|name| name.starts_with(ENTRY_POINT))
+            module.funcs.get(*id).name.as_ref().is_some_and(|name| name.contains(ENTRY_POINT))
         };
         let entry_points: Vec<_> =
             module.funcs.iter().map(walrus::Function::id).filter(is_entry_point).collect();
@@ -201,13 +202,14 @@ mod tests {
 
     #[test]
     fn only_what_lies_behind_an_entry_point_is_deferred() {
-        let [first, deferred] = split(&program(ENTRY_POINT)).unwrap().map(|wasm| {
+        let entry_point = "<raft_web[d371c90d]::platform::deferred_code::DeferredCode>::run::<()>";
+        let [first, deferred] = split(&program(entry_point)).unwrap().map(|wasm| {
             let module = Module::from_buffer(&wasm).unwrap();
             let name = |(id, _)| module.funcs.get(id).name.clone().unwrap();
             module.funcs.iter_local().map(name).collect::<BTreeSet<_>>()
         });
-        assert_eq!(Vec::from_iter(first), ["common", "main", ENTRY_POINT]);
-        assert_eq!(Vec::from_iter(deferred), ["importer", ENTRY_POINT]);
+        assert_eq!(Vec::from_iter(first), [entry_point, "common", "main"]);
+        assert_eq!(Vec::from_iter(deferred), [entry_point, "importer"]);
     }
 
     #[test]
