@@ -11,7 +11,7 @@ use crate::sh;
 /// The target of the page.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 /// A target without an operating system. It proves that the core does not need one.
-pub(crate) const BARE_METAL: &str = "thumbv7em-none-eabihf";
+pub(crate) const BARE_METAL: &str = "x86_64-unknown-none";
 
 /// Adds the standard library of `target` if the toolchain lacks it.
 ///
