@@ -121,7 +121,7 @@ export const withoutComment = (text) => text.split("//")[0];
 /** @type {(name: string) => RegExp} Matches the first line of a method. */
 export const methodNamed = (name) => new RegExp(`^\\s*${name}\\s*\\(`);
 
-/** @type {(value: unknown) => value is number} */
+/** @param {unknown} value @returns {value is number} */
 export const isCount = (value) => Number.isSafeInteger(value) && /** @type {number} */ (value) >= 0;
 
 /**
