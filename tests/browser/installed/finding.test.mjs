@@ -27,7 +27,7 @@ for (const program of process.env.PROGRAMS.split(delimiter)) {
 
     const browser = await launch(t);
     const page = await open(browser, url);
-    await page.getByRole("button", { name: /^\d+ violations?$/ }).waitFor();
+    await page.getByRole("button", { name: "2 violations, 1 ahead" }).waitFor();
     await page.getByText("forgets its vote").first().waitFor();
     await page.goto(new URL("manual/your-raft.html", url).href);
     await page.getByRole("heading", { name: "Your Raft", exact: true }).waitFor();
