@@ -104,7 +104,7 @@ async function lookAtMenu(page, look) {
 async function lookAtRecordings(page, look) {
   await drop(page, { "test.log": PLAIN_LOG, "raft.patterns": PATTERN });
   await page.locator(".log-lines .understood").first().waitFor();
-  // The log is shown once it is saved. On a slow disk, it would take the place of the example.
+  // The log is shown once it is saved.
   await page.locator(".toolbar").getByText("test.log").waitFor({ state: "attached" });
   await look("the patterns of a log");
   await address(page, { recording: "example" });

@@ -40,6 +40,31 @@ flow("the files of three peers are one recording", async (page) => {
   await button(await tool(page, "Your lab"), "Your recordings (1)").waitFor();
 });
 
+flow("a file that is slow to read does not replace the one that was dropped after it", async (page) => {
+  await page.evaluate(() => {
+    const { arrayBuffer } = Blob.prototype;
+    Blob.prototype.arrayBuffer = async function () {
+      Blob.prototype.arrayBuffer = arrayBuffer;
+      await new Promise((resolve) => (window.finishReading = resolve));
+      return arrayBuffer.call(this);
+    };
+    const { put } = IDBObjectStore.prototype;
+    window.saved = 0;
+    IDBObjectStore.prototype.put = function (...args) {
+      if (this.name === "recordings") this.transaction.addEventListener("complete", () => (window.saved += 1));
+      return put.apply(this, args);
+    };
+  });
+  await drop(page, { slow: recording("TestSound") });
+  await page.waitForFunction(() => window.finishReading);
+  await drop(page, { quick: recording("TestBroken", { broken: true }) });
+  await tool(page, "Store");
+  await page.evaluate(() => window.finishReading());
+  await page.waitForFunction(() => window.saved === 2);
+  await button(await tool(page, "Your lab"), "Your recordings (2)").waitFor();
+  assert.match(await page.locator(".toolbar").textContent(), /Your Raft in TestBroken/);
+});
+
 flow("a damaged file shows the rest, and a useless one closes it and loses nothing", async (page) => {
   const text = recording("TestCut").replace('"do":"apply"', '"do":apply').slice(0, -9);
   await choose(page, { "windows.jsonl": Buffer.from(`\ufeff${text}`, "utf16le").subarray(0, -1) });

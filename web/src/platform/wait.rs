@@ -7,6 +7,7 @@ use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Document, window};
+use yew::platform::pinned::oneshot;
 
 /// Pauses before each retry, in milliseconds.
 const PAUSES_MS: [i32; 4] = [0, 100, 500, 2_000];
@@ -26,6 +27,23 @@ impl Retries {
             until_visible().await;
         }
         true
+    }
+}
+
+/// Runs tasks one at a time, in the order in which they arrive.
+#[derive(Default)]
+pub(crate) struct TaskQueue {
+    end_of_last: Cell<Option<oneshot::Receiver<()>>>,
+}
+
+impl TaskQueue {
+    pub(crate) async fn run(&self, task: impl Future<Output = ()>) {
+        // Dropping the sender wakes the next task.
+        let (_sender, end) = oneshot::channel();
+        if let Some(end_of_previous) = self.end_of_last.replace(Some(end)) {
+            let _ = end_of_previous.await;
+        }
+        task.await;
     }
 }
 

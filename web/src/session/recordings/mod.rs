@@ -21,6 +21,7 @@ use web_sys::File;
 use self::plain_log::{PatternStorage, PlainLog};
 use super::{NoticeKind, Session};
 use crate::model::simulation::Simulation;
+use crate::platform::wait::TaskQueue;
 use crate::storage::StoredRecording;
 
 pub(crate) use self::notice::RecordingNotice;
@@ -84,6 +85,8 @@ pub(super) struct Recordings {
     open_at: Cell<Option<Moment>>,
     log: RefCell<PlainLog>,
     patterns: PatternStorage,
+    /// A file that is slow to read or save must not replace one that was opened after it.
+    actions: TaskQueue,
 }
 
 impl Recordings {
@@ -140,8 +143,11 @@ impl Session {
             self.load_recordings().await;
         } else {
             let code = self.load_deferred_code().await;
-            self.remove_recording_notices(|notice| !notice.is_about_shown());
-            code.finish(self.run_recording_action(action)).await;
+            let run = async {
+                self.remove_recording_notices(|notice| !notice.is_about_shown());
+                code.finish(self.run_recording_action(action)).await;
+            };
+            self.recordings.actions.run(run).await;
         }
         self.mark_changed();
     }
