@@ -184,9 +184,21 @@ fn elections_without_end_are_a_finding_only_on_a_healthy_network() {
 fn a_leader_that_yields_to_an_earlier_campaign_has_not_ended_its_own_term() {
     let round = "0 state term=#0 role='candidate' | 1 state term=#1 role='candidate' \
         | 0 state role='leader' | 0 state term=#1 role='follower'";
-    let recording = run("", round, false);
-    let stall = recording.stall().unwrap();
-    assert!(matches!(stall.rows[stall.chosen].diagnosis, FollowerImpatient { .. }), "{stall:?}");
+    assert_eq!(diagnosis(&run("", round, false), &[]), FollowerImpatient { after_us: None });
+}
+
+#[test]
+fn a_campaign_is_timed_only_from_a_message_that_the_peer_has_received() {
+    let after = |heartbeat: &str| {
+        let round = format!(
+            "0 state term=#0 role='candidate' | 0 state role='leader'; \
+            send id=#1 to=1 type='heartbeat' term=#0 | @#010 | {heartbeat} | @#050 \
+            | 1 state term=#1 role='candidate' | 0 state term=#1 role='follower'"
+        );
+        diagnosis(&run("", &round, false), &[])
+    };
+    assert_eq!(after("1 receive id=#1"), FollowerImpatient { after_us: Some(40_000) });
+    assert_eq!(after("- lost id=#1"), FollowerImpatient { after_us: None });
 }
 
 #[test]

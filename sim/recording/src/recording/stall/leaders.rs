@@ -69,7 +69,7 @@ fn end_of_term(window: &Window<'_>, win: &RoleChange) -> Option<(Diagnosis, usiz
     // A follower that has sat out a longer pause before has no reason to campaign now.
     let pauses = times.windows(2).map(|pair| pair[1].saturating_sub(pair[0]));
     let diagnosis = match silence_us <= TIMEOUT_US_MIN.max(pauses.min().unwrap_or(0)) {
-        true => Diagnosis::FollowerImpatient { after_us: silence_us },
+        true => Diagnosis::FollowerImpatient { after_us: times.first().map(|_| silence_us) },
         false => Diagnosis::LeaderSilent { for_us: silence_us },
     };
     Some((diagnosis, next.line))

@@ -104,7 +104,8 @@ pub enum Diagnosis {
     WaitsForRemoved { peer: u64, removed: u64 },
     LeaderCampaigns,
     LeaderSilent { for_us: u64 },
-    FollowerImpatient { after_us: u64 },
+    // Without a time, the peer had not yet heard from the new leader.
+    FollowerImpatient { after_us: Option<u64> },
 
     LogsAgree,
     Refused { exchange: Exchange, why: Refusal },

@@ -425,7 +425,20 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
                 ),
             ]
         }
-        FollowerImpatient { after_us } => {
+        FollowerImpatient { after_us: None } => [
+            say!(style, "Elections follow each other too quickly.", "选举一次紧接着一次。"),
+            say!(
+                style,
+                "A peer starts the next election before it has heard from the winner of the last one.",
+                "有节点还没收到上一次选举获胜者的消息，就发起了下一次选举。"
+            ),
+            say!(
+                style,
+                "the election timer. Granting a vote must reset it, and each timeout must be random and last several round trips. A new leader must send heartbeats at once.",
+                "选举定时器。投出选票时必须重置它，每次的超时都要随机选取，并且是往返时间的好几倍。新领导者必须立即发送心跳。"
+            ),
+        ],
+        FollowerImpatient { after_us: Some(after_us) } => {
             let ms = after_us / 1_000;
             [
                 say!(
