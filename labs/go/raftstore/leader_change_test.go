@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pingcap-incubator/tinykv/kv/config"
+	"github.com/pingcap-incubator/tinykv/kv/util/engine_util"
 	"github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 	"github.com/pingcap-incubator/tinykv/proto/pkg/metapb"
 	"github.com/pingcap-incubator/tinykv/proto/pkg/raft_cmdpb"
@@ -28,16 +29,31 @@ func recStartWithKey(key []byte) (*Cluster, *metapb.Region, *metapb.Peer) {
 	return cluster, region, cluster.LeaderOfRegion(region.Id)
 }
 
-// recBegin sends a request to a peer. The channel gets the response, or nil if that is no success.
-func recBegin(cluster *Cluster, region *metapb.Region, peer *metapb.Peer, command *raft_cmdpb.Request) chan *raft_cmdpb.RaftCmdResponse {
+// A recReply is a successful response. scan reads from the transaction of a Snap, if there is one.
+type recReply struct {
+	response *raft_cmdpb.RaftCmdResponse
+	scan     func(key []byte) []byte
+}
+
+// recBegin sends a request to a peer. The channel gets the reply, or nil if that is no success.
+func recBegin(cluster *Cluster, region *metapb.Region, peer *metapb.Peer, command *raft_cmdpb.Request) chan *recReply {
 	request := NewRequest(region.Id, region.RegionEpoch, []*raft_cmdpb.Request{command})
 	request.Header.Peer = peer
-	done := make(chan *raft_cmdpb.RaftCmdResponse, 1)
+	done := make(chan *recReply, 1)
 	go func() {
-		if response, _ := cluster.CallCommand(&request, recOpenTime); response != nil && (response.Header == nil || response.Header.Error == nil) {
-			done <- response
+		defer close(done)
+		response, txn := cluster.CallCommand(&request, recOpenTime)
+		if response == nil || response.Header != nil && response.Header.Error != nil {
+			return
 		}
-		close(done)
+		reply := &recReply{response: response}
+		if txn != nil {
+			reply.scan = func(key []byte) []byte {
+				value, _ := engine_util.GetCFFromTxn(txn, "default", key)
+				return value
+			}
+		}
+		done <- reply
 	}()
 	return done
 }
@@ -58,7 +74,7 @@ func TestRaftSimReplacedWrite2B(t *testing.T) {
 		cluster.MustPut(key, []byte("old"))
 	}
 	cluster.AddFilter(recIsolation{leader.StoreId})
-	var writes []chan *raft_cmdpb.RaftCmdResponse
+	var writes []chan *recReply
 	for _, key := range keys {
 		writes = append(writes, recBegin(cluster, region, leader, NewPutCfCmd("default", key, []byte("written"))))
 	}
@@ -122,24 +138,24 @@ func (f *recHiddenCommit) Before(envelope *raft_serverpb.RaftMessage) bool {
 
 func (f *recHiddenCommit) After() {}
 
-// A new leader applies the last write of the old one and a read in the same Ready.
-func TestRaftSimReadAfterElection2B(t *testing.T) {
-	key := []byte("k")
+// recReadAfterElection makes a new leader apply the last write of the old one and a read in the same
+// Ready. It returns true if isStale holds for a reply to that read.
+func recReadAfterElection(key []byte, write *raft_cmdpb.Request, newRead func() *raft_cmdpb.Request, isStale func(*recReply) bool) bool {
 	cluster, region, leader := recStartWithKey(key)
 	defer cluster.Shutdown()
 
 	time.Sleep(200 * time.Millisecond) // for the followers to catch up
 	cluster.AddFilter(&recHiddenCommit{leader: leader.StoreId})
-	if <-recBegin(cluster, region, leader, NewPutCfCmd("default", key, []byte("new"))) == nil {
-		return
+	if <-recBegin(cluster, region, leader, write) == nil {
+		return false
 	}
 	cluster.StopServer(leader.StoreId)
 	time.Sleep(3 * time.Second)
-	var reads []chan *raft_cmdpb.RaftCmdResponse
+	var reads []chan *recReply
 	beginReads := func() {
 		for _, peer := range region.Peers {
 			if peer.StoreId != leader.StoreId {
-				reads = append(reads, recBegin(cluster, region, peer, NewGetCfCmd("default", key)))
+				reads = append(reads, recBegin(cluster, region, peer, newRead()))
 			}
 		}
 	}
@@ -149,8 +165,27 @@ func TestRaftSimReadAfterElection2B(t *testing.T) {
 	// Some leaders repeat an unacknowledged append only with their next proposal.
 	beginReads()
 	for _, read := range reads {
-		if recLacksValue(<-read, "new") {
-			t.Fatal("get wrong value: a Get at a new leader missed an acknowledged Put. Write the batch with the earlier entries before you read")
+		if reply := <-read; reply != nil && isStale(reply) {
+			return true
 		}
+	}
+	return false
+}
+
+func TestRaftSimReadAfterElection2B(t *testing.T) {
+	key := []byte("k")
+	newGet := func() *raft_cmdpb.Request { return NewGetCfCmd("default", key) }
+	missesPut := func(reply *recReply) bool { return recLacksValue(reply.response, "new") }
+	if recReadAfterElection(key, NewPutCfCmd("default", key, []byte("new")), newGet, missesPut) {
+		t.Fatal("get wrong value: a Get at a new leader missed an acknowledged Put. Write the batch with the earlier entries before you read")
+	}
+}
+
+// Labs handle each kind of request in its own code, so this test uses the other write and the other read.
+func TestRaftSimScanAfterElection2B(t *testing.T) {
+	key := []byte("k")
+	missesDelete := func(reply *recReply) bool { return reply.scan != nil && string(reply.scan(key)) == "old" }
+	if recReadAfterElection(key, NewDeleteCfCmd("default", key), NewSnapCmd, missesDelete) {
+		t.Fatal("get wrong value: a Snap at a new leader missed an acknowledged Delete. Write the batch with the earlier entries before you read")
 	}
 }

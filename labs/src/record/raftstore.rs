@@ -57,6 +57,7 @@ const OWN_TESTS: [OwnTest; 3] = [
             ("NewTestCluster", 2), ("MustPut", 2), ("GetRegion", 1), ("LeaderOfRegion", 1),
             ("NewGetCfCmd", 2), ("NewSnapCmd", 0), ("NewRequest", 3), ("CallCommand", 2),
             ("NewPutCfCmd", 3), ("Request", 3), ("ClearFilters", 0), ("StopServer", 1),
+            ("NewDeleteCfCmd", 2), ("GetCFFromTxn", 3),
         ],
     },
     OwnTest {
@@ -144,7 +145,7 @@ pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
     let mut hooked = [RAFTSTORE, CALLBACKS, ENGINES, STORE_TESTS].map(files_of).concat();
     hooked.extend(lab.raft_files());
     hooks::import_where_used(overlay, &hooked, "raftsimSeams", &seams)?;
-    let tester = declared(overlay, &files_of(STORE_TESTS))?;
+    let tester = declared(overlay, &[STORE_TESTS, ENGINES].map(files_of).concat())?;
     for OwnTest { file, text, situation, calls } in OWN_TESTS {
         if calls.iter().all(|(name, count)| tester.contains(&((*name).into(), *count))) {
             tinykv_reader::put(overlay, &tests, file, text);

@@ -50,7 +50,8 @@ func Propose(handler, request, callback interface{}) func() {
 		defer guard.Unlock()
 		if after, _ := Recorder.State(p.raft); isRead && after.LastIndex > before.LastIndex {
 			c.first, c.last, c.term = before.LastIndex+1, after.LastIndex, after.Term
-			if c.operation != nil {
+			// Nobody has to wait for the callback of an admin command.
+			if requests.list() != nil {
 				p.commands = append(p.commands, c)
 			}
 		}
@@ -85,7 +86,9 @@ func (p *peer) checkCommands(raft RaftState) {
 		if raft.Applied >= c.last && c.appliedAt.IsZero() {
 			judge(neverAnswered)
 			c.appliedAt = time.Now()
-			c.operation.applied = append(c.operation.applied, c)
+			if c.operation != nil {
+				c.operation.applied = append(c.operation.applied, c)
+			}
 		}
 		switch {
 		case c.appliedAt.IsZero() || c.answer.phase == nil && time.Since(c.appliedAt) < grace:

@@ -53,6 +53,8 @@ func (d *peerMsgHandler) execute(request *raft_cmdpb.Request, batch *engine_util
 	case request.Get != nil:
 		value, _ := engine_util.GetCF(d.ctx.Engines.Kv, request.Get.Cf, request.Get.Key)
 		resp.Get = &raft_cmdpb.GetResponse{Value: value}
+	case request.Delete != nil:
+		batch.DeleteCF(request.Delete.Cf, request.Delete.Key)
 	case cb != nil:
 		resp.Snap, cb.Txn = &raft_cmdpb.SnapResponse{Region: d.Region()}, d.ctx.Engines.Kv.NewTransaction()
 	}

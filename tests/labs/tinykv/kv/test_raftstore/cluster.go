@@ -36,6 +36,10 @@ func NewGetCfCmd(cf string, key []byte) *raft_cmdpb.Request {
 	return &raft_cmdpb.Request{CmdType: raft_cmdpb.CmdType_Get, Get: &raft_cmdpb.GetRequest{Cf: cf, Key: key}}
 }
 
+func NewDeleteCfCmd(cf string, key []byte) *raft_cmdpb.Request {
+	return &raft_cmdpb.Request{CmdType: raft_cmdpb.CmdType_Delete, Delete: &raft_cmdpb.GetRequest{Cf: cf, Key: key}}
+}
+
 func NewSnapCmd() *raft_cmdpb.Request { return &raft_cmdpb.Request{CmdType: raft_cmdpb.CmdType_Snap} }
 
 func NewRequest(regionID uint64, epoch metapb.RegionEpoch, reqs []*raft_cmdpb.Request) raft_cmdpb.RaftCmdRequest {

@@ -46,6 +46,8 @@ func (wb *WriteBatch) SetMeta(key []byte, state any) {
 	wb.entries = append(wb.entries, &badger.Entry{Key: key, Value: value})
 }
 
+func (wb *WriteBatch) DeleteCF(cf string, key []byte) { wb.DeleteMeta(KeyWithCF(cf, key)) }
+
 func (wb *WriteBatch) DeleteMeta(key []byte) {
 	wb.entries = append(wb.entries, &badger.Entry{Key: key})
 }

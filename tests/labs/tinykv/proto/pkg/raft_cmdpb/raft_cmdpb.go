@@ -10,7 +10,7 @@ import (
 
 type CmdType string
 
-const CmdType_Get, CmdType_Put, CmdType_Snap CmdType = "Get", "Put", "Snap"
+const CmdType_Get, CmdType_Put, CmdType_Delete, CmdType_Snap CmdType = "Get", "Put", "Delete", "Snap"
 
 func (t CmdType) String() string { return string(t) }
 
