@@ -192,7 +192,8 @@ const cureSlowNetwork = async (page) => {
   await play(30_000_000);
   await more(page, "Compare");
   await page.getByRole("button", { name: /^The election timeout is (300 ms|0\.3)/ }).click();
-  await page.getByRole("region", { name: "The other run" }).getByText("Last 10 s").waitFor();
+  // The other run takes several frames to catch up. This is its last caption.
+  await page.getByRole("region", { name: "The other run" }).getByText("starts term 25").first().waitFor();
 };
 
 /** No seed and no lesson: the cluster that a visitor with an empty profile gets. */
