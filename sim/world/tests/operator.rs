@@ -1,8 +1,8 @@
 //! Peers that are added, and settings that change, during a run.
 
 use raft_model::scenario::{
-    Command, LinkFault, Links, MemberChange, NewSettings, Op, Outcome, Reads, Role, Scenario, Span,
-    TimedCommand,
+    ClientFault, Command, LinkFault, Links, MemberChange, NewSettings, Op, Outcome, Reads, Role,
+    Scenario, Span, TimedCommand,
 };
 use raft_world::judge::{judge, liveness};
 use raft_world::timeline::Timeline;
@@ -134,6 +134,32 @@ fn check_random_changes(seeds: std::ops::Range<u64>) {
         assert_eq!([replay.digest(), timeline.world().digest()], [digest; 2], "seed {seed}");
     }
     assert!(failures.is_empty() && added > 0, "{failures:#?}");
+}
+
+/// One copy of the read becomes an entry, the other waits for a read index, and either may be
+/// answered first.
+#[test]
+fn a_read_that_is_copied_across_a_change_of_reads_raises_no_alarm() {
+    for (before, after) in [(Reads::Index, Reads::Log), (Reads::Log, Reads::Index)] {
+        for delay_ms in (0..400).step_by(40) {
+            let mut scenario = Scenario { peers: 3, ..Scenario::new(1) };
+            let settings = &mut scenario.settings;
+            (settings.reads, settings.election_tick) = (before, 40);
+            (settings.latency, settings.sync) = (span(100, 100), span(200, 200));
+            let change_us = 3 * SECOND + delay_ms * 1_000;
+            let op = Op::Get { key: "k".into() };
+            let commands = [
+                (0, Command::Campaign { peer: 1 }),
+                (3 * SECOND, Command::Request { client: 0, op, to: Some(1) }),
+                (change_us, configure(NewSettings { reads: Some(after), ..Default::default() })),
+                (change_us, Command::Clients { fault: ClientFault::Storm { copies: 1 } }),
+            ];
+            scenario.commands =
+                commands.map(|(at_us, command)| TimedCommand { at_us, command }).into();
+            let verdict = judge(&scenario, ClusterVariant::default()).unwrap();
+            assert_eq!(verdict.violation, None, "{before:?} for {delay_ms} ms");
+        }
+    }
 }
 
 #[test]

@@ -170,6 +170,8 @@ impl World {
     pub(super) fn propose(&mut self, request: u64, attempt: u32, target: u64) {
         let Some(node) = self.nodes.get(target).filter(|node| node.is_up()) else { return };
         let Some(asked) = self.clients.get_mut(request) else { return };
+        asked.deliveries = asked.deliveries.wrapping_add(1);
+        let token = token(request, attempt, asked.deliveries);
         let follower_reads = self.present.settings.follower_reads;
         let command = match node.peer() {
             Some(peer) => asked.command(peer.region(), peer.me(), follower_reads),
@@ -182,9 +184,8 @@ impl World {
         let mut verdict = Ok(Accepted::Answered);
         let event = self.events_handled;
         self.run_on_store(target, |store, ready_loop| {
-            let taken = store.propose(wrong.as_ref().unwrap_or(&command), token(request, attempt));
-            let input =
-                ready_loop.map(|it| it.note_proposal(token(request, attempt), &taken, event));
+            let taken = store.propose(wrong.as_ref().unwrap_or(&command), token);
+            let input = ready_loop.map(|it| it.note_proposal(token, &taken, event));
             verdict =
                 taken.map_err(|error| (error, store.peer().map_or(0, |peer| peer.raft().term())));
             (input.unwrap_or_default(), Ok(()))
@@ -203,7 +204,7 @@ impl World {
                 if let Accepted::Entry(id) = accepted
                     && is_up
                 {
-                    self.expect_answer((target, request, attempt), id, command.requests);
+                    self.expect_answer(target, token, id, command.requests);
                 }
                 if let Some(open) = self.clients.open(request) {
                     open.taken(attempt);
@@ -218,7 +219,7 @@ impl World {
                     open.refused_requests = command.requests;
                 }
                 let response = refusal.response.clone();
-                self.answer(target, token(request, attempt), response);
+                self.answer(target, token, response);
             }
         }
     }
@@ -235,7 +236,7 @@ impl World {
             let applied = peer.storage().applied_index();
             record.read = Some(ServedRead { peer: id, read_index, applied });
         }
-        self.compare_answer((id, request, attempt), &answer.response);
+        self.compare_answer(id, &answer);
         self.answer(id, answer.token, Arc::new(answer.response));
     }
 

@@ -1,15 +1,12 @@
 //! Checks answers and stored data against the log (I16 to I18). Each answer is compared when it
 //! leaves the peer, and every store at the end of a run.
 
-use std::collections::VecDeque;
-use std::collections::hash_map::Entry as Slot;
-
 use raft_core::EntryId;
 use raft_core::eraftpb::Entry;
 use raft_core::proto::errorpb;
 use raft_core::proto::raft_cmdpb::{RaftCmdResponse, Request, Response};
 use raft_core::proto::raft_serverpb::RaftApplyState;
-use raft_kv::key_layout;
+use raft_kv::{Answer, Token, key_layout};
 use raft_model::invariants::evidence::{Evidence, Peer, Replies};
 use raft_model::invariants::{BrokenInvariant, Invariant};
 use raft_model::scenario::abridged;
@@ -18,34 +15,18 @@ use rustc_hash::FxHashMap;
 use crate::world::World;
 use crate::world::checks::reference_store::{Difference, Expected, Reference};
 use crate::world::client::read_reply;
+use crate::world::client::token::attempt_of;
 use crate::world::hardware::{Node, REGION};
-
-/// Identifies an attempt: the store that got it, the number of the request, and the number of the
-/// attempt.
-type Attempt = (u64, u64, u32);
 
 /// The data for comparing answers with the log.
 #[derive(Clone, Debug, Default)]
 pub(in crate::world) struct AnswerCheck {
     /// None until a peer is up.
     reference: Option<Reference>,
-    /// For each attempt, its log entries that are not answered yet, in the order in which a store
-    /// answers them. An attempt has several entries if the network copied it.
-    owed: FxHashMap<Attempt, VecDeque<EntryId>>,
+    /// The log entries that are not answered yet, by the store and the token of their request.
+    owed: FxHashMap<(u64, Token), EntryId>,
     /// The requests of clients, by the entry that contains them.
     asked: FxHashMap<EntryId, Vec<Request>>,
-}
-
-impl AnswerCheck {
-    /// Removes and returns the entry that the next answer to this attempt belongs to.
-    fn take_owed(&mut self, of: Attempt) -> Option<EntryId> {
-        let Slot::Occupied(mut entries) = self.owed.entry(of) else { return None };
-        let first = entries.get_mut().pop_front();
-        if entries.get().is_empty() {
-            entries.remove();
-        }
-        first
-    }
 }
 
 impl World {
@@ -69,12 +50,13 @@ impl World {
     /// Records that a store has appended an attempt to its log as entry `id`.
     pub(in crate::world) fn expect_answer(
         &mut self,
-        of: Attempt,
+        store: u64,
+        token: Token,
         id: EntryId,
         requests: Vec<Request>,
     ) {
         if let Some(check) = &mut self.answers {
-            check.owed.entry(of).or_default().push_back(id);
+            check.owed.insert((store, token), id);
             check.asked.insert(id, requests);
         }
     }
@@ -82,7 +64,7 @@ impl World {
     /// Forgets the answers that are expected from a store, because its process has ended.
     pub(in crate::world) fn forget_expected_answers(&mut self, store: u64) {
         if let Some(check) = &mut self.answers {
-            check.owed.retain(|(of, ..), _| *of != store);
+            check.owed.retain(|(of, _), _| *of != store);
         }
     }
 
@@ -106,12 +88,13 @@ impl World {
     }
 
     /// Checks a store's answer to an attempt that the store did not refuse.
-    pub(in crate::world) fn compare_answer(&mut self, of: Attempt, response: &RaftCmdResponse) {
+    pub(in crate::world) fn compare_answer(&mut self, store: u64, answer: &Answer) {
         let Some(check) = &mut self.answers else { return };
-        let entry = check.take_owed(of);
+        let Answer { token, response, .. } = answer;
+        let entry = check.owed.remove(&(store, *token));
         let reference = self.answers.as_ref().and_then(|check| check.reference.as_ref());
         let (Some(reference), None) = (reference, &response.admin_response) else { return };
-        let (store, request, _) = of;
+        let (request, _) = attempt_of(*token);
         let broken = match entry {
             Some(id) => compare_logged(reference, id, store, response),
             None => self.compare_read(reference, request, store, response),

@@ -65,6 +65,8 @@ pub struct Request {
     pub refusal: Option<Refusal>,
     /// Number of attempts so far.
     pub attempts: u32,
+    /// How often an attempt or a copy of one has reached a store. It wraps around.
+    pub(crate) deliveries: u16,
     /// The peer of the latest attempt.
     pub target: u64,
     /// Numbers of the happenings that caused the latest attempt and its answer; 0 if there is none.
@@ -125,6 +127,7 @@ impl Request {
             outcome: None,
             refusal: None,
             attempts: 0,
+            deliveries: 0,
             target,
             asked_by: 0,
             answered_by: 0,
