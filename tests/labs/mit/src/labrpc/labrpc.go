@@ -62,9 +62,10 @@ type Network struct {
 	servers     map[interface{}]*Server
 	endCh       chan reqMsg
 	done        chan struct{}
-	count       atomic.Int32
-	bytes       atomic.Int64
-	longDelays  atomic.Bool
+	// The lab must build with Go 1.17, which has no atomic.Int32.
+	count      int32
+	bytes      int64
+	longDelays atomic.Value
 }
 
 func MakeNetwork() *Network {
@@ -81,9 +82,9 @@ func MakeNetwork() *Network {
 
 func (rn *Network) Cleanup() { close(rn.done) }
 
-func (rn *Network) GetTotalCount() int { return int(rn.count.Load()) }
+func (rn *Network) GetTotalCount() int { return int(atomic.LoadInt32(&rn.count)) }
 
-func (rn *Network) GetTotalBytes() int64 { return rn.bytes.Load() }
+func (rn *Network) GetTotalBytes() int64 { return atomic.LoadInt64(&rn.bytes) }
 
 func (rn *Network) LongDelays(yes bool) { rn.longDelays.Store(yes) }
 
@@ -137,10 +138,10 @@ func (rn *Network) reachable(endname interface{}) (server *Server) {
 func (rn *Network) processReq(req reqMsg) {
 	var answer replyMsg
 	server := rn.reachable(req.endname)
-	rn.count.Add(1)
-	rn.bytes.Add(int64(len(req.args)))
+	atomic.AddInt32(&rn.count, 1)
+	atomic.AddInt64(&rn.bytes, int64(len(req.args)))
 	time.Sleep(latency)
-	if server == nil && rn.longDelays.Load() {
+	if server == nil && rn.longDelays.Load() == true {
 		time.Sleep(longDelay)
 	}
 	if server != nil && server == rn.reachable(req.endname) {
