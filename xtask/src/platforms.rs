@@ -37,9 +37,9 @@ fn check_types(project: &Project) -> Result<()> {
     cargo.args(["check", "--workspace", "--all-targets"]);
     for target in CHECKED {
         rust::ensure_target(project, target)?;
-        // Nothing is linked, so the C code of dependencies need not be compiled.
-        let tools =
-            ["CC", "AR"].map(|tool| (format!("{tool}_{}", target.replace('-', "_")), "true"));
+        // Nothing is linked, so the C and C++ code of dependencies need not be compiled.
+        let tools = ["CC", "CXX", "AR"]
+            .map(|tool| (format!("{tool}_{}", target.replace('-', "_")), "true"));
         cargo.args(["--target", target]).envs(tools);
     }
     sh::run(&mut cargo)
