@@ -334,15 +334,15 @@ pub mod system {
         command
     }
 
-    pub(crate) fn new_group(command: &mut Command) {
+    pub fn new_group(command: &mut Command) {
         const CREATE_NEW_PROCESS_GROUP: u32 = 0x200;
         command.creation_flags(CREATE_NEW_PROCESS_GROUP);
     }
 
     /// Does nothing, because Windows has no SIGINT to send to a process group.
-    pub(crate) fn interrupt(_group: u32) {}
+    pub fn interrupt(_group: u32) {}
 
-    pub(crate) fn kill(group: u32) {
+    pub fn kill(group: u32) {
         // This fails if the processes have ended already.
         let _ = Command::new("taskkill").args(["/T", "/F", "/PID", &group.to_string()]).output();
     }
