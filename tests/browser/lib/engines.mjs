@@ -54,8 +54,6 @@ async function startWebKit(program, profile, run) {
   const signal = AbortSignal.timeout(PATIENCE_MS);
   const [display] = await once(screen.stdio[3], "data", { signal });
   const env = { ...process.env, DISPLAY: `:${display}`.trim(), GDK_BACKEND: "x11" };
-  // Xvfb has no GPU, and WebKit's GPU threads can crash in the driver that emulates one.
-  env.WEBKIT_SKIA_ENABLE_CPU_RENDERING = "1";
   const script = fileURLToPath(new URL("webkit.py", import.meta.url));
   return speak(run(program, [script, profile], env).stdio[3]);
 }

@@ -18,7 +18,12 @@ from gi.repository import GLib, Gtk, WebKit2  # noqa: E402
 profile = sys.argv[1]
 data = WebKit2.WebsiteDataManager(base_data_directory=profile, base_cache_directory=profile)
 context = WebKit2.WebContext(website_data_manager=data)
-settings = WebKit2.Settings(enable_write_console_messages_to_stdout=True)
+settings = WebKit2.Settings(
+    enable_write_console_messages_to_stdout=True,
+    # Xvfb has no GPU. With an emulated one, the page's process can crash in Mesa or in Skia.
+    hardware_acceleration_policy=WebKit2.HardwareAccelerationPolicy.NEVER,
+    enable_2d_canvas_acceleration=False,
+)
 tabs = Gtk.Notebook()
 channel = socket.socket(fileno=3)
 
