@@ -13,7 +13,7 @@ use crate::project::Project;
 use crate::sh;
 
 /// The commit of the latest release.
-const LATEST: &str = "54b4542f";
+const LATEST: &str = "47f1378e";
 
 /// A commit, a workload, and a count in which that commit is known to be worse than another.
 const REGRESSIONS: [(&str, &str, &str, &str); 7] = [
