@@ -158,7 +158,13 @@ fn a_full_disk_is_named_and_loses_no_acknowledged_write() {
 
 #[test]
 fn the_data_and_the_backup_of_each_format_open() {
-    let samples: [(_, &[u8], _); 6] = [
+    let samples: [(_, &[u8], _); 8] = [
+        ("node.redb", include_bytes!("../../../tests/samples/0.8.0/node.redb"), ""),
+        (
+            "backup",
+            include_bytes!("../../../tests/samples/0.8.0/node.backup"),
+            "--restore \"$1/backup\"",
+        ),
         ("node.redb", include_bytes!("v1/node.redb"), ""),
         ("backup", include_bytes!("v1/backup"), "--restore \"$1/backup\""),
         ("node.redb", include_bytes!("v2/node.redb"), ""),

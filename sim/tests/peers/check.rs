@@ -336,7 +336,7 @@ mod with_go {
         for (name, edit) in [("vote-lost", forgets), ("wrong-last-log-term/sendRequestVote", lies)]
         {
             let (folder, file) = (lab(&[edit]), format!("known/{}.json", name.replace('/', ".")));
-            let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/samples/0.7.0");
+            let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/samples/0.8.0");
             fs::create_dir_all(folder.file("recordings/known")).unwrap();
             fs::copy(format!("{samples}/{file}"), folder.file("recordings").join(file)).unwrap();
             let retry = format!("check src/raft --run {name}");
