@@ -181,7 +181,7 @@ impl CheckerState {
     /// The hash of the members at `index`, if it is known.
     pub(crate) fn members_at(&self, index: u64) -> Option<u64> {
         let (at, hash) = self.configurations.range(..=index).next_back()?;
-        (*at == index || index >= self.horizon).then_some(*hash)
+        (*at == index || *at >= self.horizon).then_some(*hash)
     }
 
     /// The last entry that was committed in a term before `term`.

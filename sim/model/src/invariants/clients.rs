@@ -65,11 +65,13 @@ impl Clients {
                 self.latest.resize(LATEST.into(), None);
                 self.latest[position(command)] = Some(command);
                 let known = self.executed.entry(command.client).or_default();
-                if let Err(place) = search(known, command.sequence) {
-                    known.insert(place, command);
-                    if known.len() > COMMANDS_MAX {
-                        known.pop_front();
-                    }
+                match search(known, command.sequence) {
+                    Ok(place) if command.index < known[place].index => known[place] = command,
+                    Ok(_) => {}
+                    Err(place) => known.insert(place, command),
+                }
+                if known.len() > COMMANDS_MAX {
+                    known.pop_front();
                 }
             }
             _ => {}
@@ -158,7 +160,8 @@ pub(super) fn check_answer(
 pub(super) fn check_executed(seen: &CheckerState, command: Executed) -> Option<BrokenInvariant> {
     let first = seen.clients.executed(command)?;
     let Executed { client, sequence, index, effect, reply } = command;
-    let twice = effect && index != first.index;
+    // After a start from old disks, a lagging peer may execute what another one has only repeated.
+    let twice = effect && if first.effect { index != first.index } else { index > first.index };
     if !twice && reply == first.reply {
         return None;
     }
