@@ -17,7 +17,6 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
-use raft_model::input::bounded;
 use raft_model::input::json::{self, JsonError, Value};
 use raft_model::scenario::{
     EVENTS_MAX, Moment, Quantity, RUN_US_MAX, Scenario, ScenarioError, in_range,
@@ -68,11 +67,7 @@ pub struct SharedRun {
     ///   All else comes from the playground's copy of the puzzle.
     /// - `joined`: a digit for each command, 1 if it belongs to the same move as the previous one.
     /// - names for parts of a tool in `tab`, and a number that identifies the `Ready` in `phase`.
-    #[serde(
-        default,
-        skip_serializing_if = "BTreeMap::is_empty",
-        deserialize_with = "bounded::map::<_, _, VIEW_MAX>"
-    )]
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub view: BTreeMap<String, String>,
     /// The lesson that belongs to the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]

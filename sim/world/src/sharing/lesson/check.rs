@@ -1,6 +1,5 @@
 //! Conditions on a world at one moment. They decide whether a task of a lesson is done.
 
-use raft_model::input::bounded;
 use raft_model::invariants::Invariant;
 use raft_model::scenario::{Quantity, Role, ScenarioError, in_range};
 use serde::{Deserialize, Serialize};
@@ -190,13 +189,11 @@ pub enum Check {
     /// All of these conditions hold.
     All {
         /// The list of conditions. It has 1 to 8 items.
-        #[serde(deserialize_with = "bounded::list::<_, _, PARTS_MAX>")]
         of: Vec<Check>,
     },
     /// At least one of these conditions holds.
     Any {
         /// The list of conditions. It has 1 to 8 items.
-        #[serde(deserialize_with = "bounded::list::<_, _, PARTS_MAX>")]
         of: Vec<Check>,
     },
     /// A condition does not hold.

@@ -62,11 +62,7 @@ pub struct Lesson {
     pub translations: BTreeMap<String, LessonTexts>,
     /// Maps a university course to the lab that this lesson helps with, for example `6.5840` to
     /// `3A`.
-    #[serde(
-        default,
-        skip_serializing_if = "BTreeMap::is_empty",
-        deserialize_with = "bounded::map::<_, _, LABS_MAX>"
-    )]
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labs: BTreeMap<String, String>,
     /// The playback speed. None keeps the previous speed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -119,11 +115,7 @@ pub struct Step {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moment: Option<Moment>,
     /// The commands that run when the step begins, at most 32.
-    #[serde(
-        default,
-        skip_serializing_if = "Vec::is_empty",
-        deserialize_with = "bounded::list::<_, _, COMMANDS_MAX>"
-    )]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub commands: Vec<Command>,
     /// The virtual time that passes after these commands, at most an hour. Then time stops. If the
     /// step has a task, time runs again from the reader's first action until the task is done.
@@ -136,11 +128,7 @@ pub struct Step {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check: Option<Check>,
     /// The commands that solve the task, at most 32. The page can show them to the reader.
-    #[serde(
-        default,
-        skip_serializing_if = "Vec::is_empty",
-        deserialize_with = "bounded::list::<_, _, COMMANDS_MAX>"
-    )]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub solution: Vec<SolutionCommand>,
     /// The name of the chapter that begins with this step, of up to 120 bytes.
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -149,11 +137,7 @@ pub struct Step {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<Picture>,
     /// Up to 12 words of the texts that the page sets in bold, each of up to 120 bytes.
-    #[serde(
-        default,
-        skip_serializing_if = "Vec::is_empty",
-        deserialize_with = "bounded::list::<_, _, WORDS_MAX>"
-    )]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub words: Vec<String>,
     /// The sections and figures of the Raft paper that the step explains, such as `§5.4.2, Figure 8`.
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -211,6 +195,8 @@ pub enum Highlight {
 }
 
 impl Lesson {
+    /// Checks the limits that an author can exceed. Reading does not, so that a draft can be stored.
+    ///
     /// Returns an error if a text is too long or has control characters, or if a step does not fit
     /// its cluster. `stores` is the number of stores until a step starts a new scenario.
     pub(crate) fn validate(&self, mut stores: u64) -> Result<(), ScenarioError> {
@@ -218,6 +204,7 @@ impl Lesson {
         text(Quantity::Summary, &self.summary, 0, TITLE_BYTES_MAX)?;
         validate_languages(&self.translations)?;
         self.translations.values().try_for_each(LessonTexts::validate)?;
+        in_range(Quantity::NumberOfCourses, self.labs.len() as u64, 0, LABS_MAX as u64)?;
         for (course, part) in &self.labs {
             text(Quantity::NameOfCourse, course, 1, LAB_BYTES_MAX)?;
             text(Quantity::PartOfCourse, part, 1, LAB_BYTES_MAX)?;

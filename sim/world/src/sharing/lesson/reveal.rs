@@ -1,6 +1,5 @@
 //! The second beat of a step, and the pictures that a step can show.
 
-use raft_model::input::bounded;
 use raft_model::scenario::{Command, HOUR_US, Quantity, ScenarioError, in_range};
 use serde::{Deserialize, Serialize};
 
@@ -14,11 +13,7 @@ pub struct Reveal {
     /// The text, of 1 to 4,000 bytes.
     pub text: String,
     /// The commands that run first, at most 32.
-    #[serde(
-        default,
-        skip_serializing_if = "Vec::is_empty",
-        deserialize_with = "bounded::list::<_, _, COMMANDS_MAX>"
-    )]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub commands: Vec<Command>,
     /// The virtual time that passes after these commands, at most an hour.
     #[serde(default, skip_serializing_if = "is_zero")]

@@ -10,9 +10,7 @@ use raft_model::scenario::{Quantity, ScenarioError, in_range};
 use serde::{Deserialize, Serialize};
 
 use super::question::ANSWERS_MAX;
-use super::{
-    Lesson, Question, Step, TEXT_BYTES_MAX, TITLE_BYTES_MAX, WORDS_MAX, text, validate_labels,
-};
+use super::{Lesson, Question, Step, TEXT_BYTES_MAX, TITLE_BYTES_MAX, text, validate_labels};
 
 pub(super) const LANGUAGES_MAX: usize = 8;
 const LANGUAGE_BYTES_MAX: u64 = 16;
@@ -49,11 +47,7 @@ pub struct StepTexts {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub reveal: String,
     /// See [`Step::words`].
-    #[serde(
-        default,
-        skip_serializing_if = "Vec::is_empty",
-        deserialize_with = "bounded::list::<_, _, WORDS_MAX>"
-    )]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub words: Vec<String>,
 }
 
