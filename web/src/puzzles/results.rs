@@ -27,8 +27,10 @@ pub(crate) struct ResultRow {
     pub(crate) ending: Option<Ending>,
     /// The terms that had a leader, in the order of the elections.
     pub(crate) terms: Vec<u64>,
-    /// The position of another row with the same moves at the same times.
+    /// The position of another student's row with the same moves at the same times.
     pub(crate) same_as: Option<usize>,
+    /// True if another row of this student and puzzle counts in place of this one.
+    pub(crate) is_repeat: bool,
     /// The version that made the result, unless it is this one. Its moves may act differently here.
     pub(crate) other_version: Option<String>,
 }
@@ -89,6 +91,7 @@ impl ResultRow {
     pub(crate) fn status_text(&self, lang: Lang) -> String {
         match (self.status(), &self.attempt) {
             (_, Some(Err(error))) => capital(lang.reason(error)),
+            _ if self.is_repeat => lang.result_repeated().into(),
             (ResultStatus::Solved, _) => lang.result_solved().into(),
             (ResultStatus::CauseMissing, _) => lang.result_without_cause().into(),
             (ResultStatus::NotSolved, _) => lang.result_not_solved().into(),
@@ -116,6 +119,13 @@ impl ResultRow {
         let shared = SharedRun::from_link(&self.link).map_err(ResultError::Link)?;
         self.other_version = shared.origin().program.filter(|version| version != PROGRAM_VERSION);
         Attempt::of_link(&shared)
+    }
+
+    /// The puzzle and the name, without regard to case and spaces. None without a name.
+    fn student(&self) -> Option<(&'static Puzzle, String)> {
+        let attempt = self.attempt()?;
+        let name: String = attempt.name.split_whitespace().map(str::to_lowercase).collect();
+        (!name.is_empty()).then_some((attempt.puzzle, name))
     }
 
     fn moves(&self) -> Option<(&'static Puzzle, &[TimedCommand])> {
@@ -197,6 +207,7 @@ impl ResultTable {
             ending: None,
             terms: Vec::new(),
             same_as: None,
+            is_repeat: false,
             other_version: None,
         }));
     }
@@ -221,6 +232,7 @@ impl ResultTable {
             }
             self.replay = None;
             self.note_same_moves(self.checked);
+            self.note_repeat(self.checked);
             self.checked += 1;
             self.revision += 1;
         }
@@ -228,10 +240,32 @@ impl ResultTable {
     }
 
     fn note_same_moves(&mut self, at: usize) {
-        let Some(moves) = self.rows[at].moves() else { return };
-        if let Some(first) = self.rows[..at].iter().position(|row| row.moves() == Some(moves)) {
-            Rc::make_mut(&mut self.rows[at]).same_as = Some(first);
-            Rc::make_mut(&mut self.rows[first]).same_as.get_or_insert(at);
+        let row = Rc::clone(&self.rows[at]);
+        let Some(moves) = row.moves() else { return };
+        let student = row.student();
+        let is_of_another = |other: &ResultRow| student.is_none() || other.student() != student;
+        for other in 0..at {
+            if self.rows[other].moves() == Some(moves) && is_of_another(&self.rows[other]) {
+                self.note_same_as(at, other);
+                self.note_same_as(other, at);
+            }
+        }
+    }
+
+    fn note_same_as(&mut self, at: usize, other: usize) {
+        if self.rows[at].same_as.is_none() {
+            Rc::make_mut(&mut self.rows[at]).same_as = Some(other);
+        }
+    }
+
+    /// Of a student's rows, the first with the best result counts.
+    fn note_repeat(&mut self, at: usize) {
+        let Some(student) = self.rows[at].student() else { return };
+        let counts =
+            |row: &Rc<ResultRow>| !row.is_repeat && row.student().as_ref() == Some(&student);
+        if let Some(earlier) = self.rows[..at].iter().position(counts) {
+            let is_better = self.rows[at].status() < self.rows[earlier].status();
+            Rc::make_mut(&mut self.rows[if is_better { earlier } else { at }]).is_repeat = true;
         }
     }
 }

@@ -296,6 +296,22 @@ fn a_link_that_a_text_repeats_is_one_result() {
 }
 
 #[test]
+fn a_student_counts_once_with_their_best_result_and_has_not_copied_from_themselves() {
+    let named = |name: &str| Attempt { name: name.into(), ..solved(first()) };
+    let unfinished = Attempt { guesses: Vec::new(), ..named("Ann Lee") };
+    let mut links = [unfinished, named("ann  lee"), named("Ann Lee")].map(|it| link(&it)).join(" ");
+    let rows = |links: &str| -> Vec<_> {
+        checked(links).rows().iter().map(|row| (row.is_repeat, row.same_as)).collect()
+    };
+    assert_eq!(rows(&links), [(true, None), (false, None), (true, None)]);
+    links = format!("{links} {}", link(&named("Bo")));
+    assert_eq!(
+        rows(&links),
+        [(true, Some(3)), (false, Some(3)), (true, Some(3)), (false, Some(0))]
+    );
+}
+
+#[test]
 fn cleared_results_come_back_before_later_ones() {
     let links = ["Ada", "Bo"].map(|name| link(&Attempt { name: name.into(), ..solved(first()) }));
     let mut table = checked(&links[0]);

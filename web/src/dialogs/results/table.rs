@@ -53,13 +53,14 @@ pub(super) fn tables(
     };
     let table = |puzzle: Option<&'static Puzzle>| {
         let own: Vec<_> = sorted.iter().copied().filter(|row| row.puzzle() == puzzle).collect();
-        let solved = own.iter().filter(|row| row.status() == ResultStatus::Solved).count();
+        let students = || own.iter().filter(|row| !row.is_repeat);
+        let solved = students().filter(|row| row.status() == ResultStatus::Solved).count();
         let title = puzzle.map_or(lang.unreadable_links().into(), |puzzle| {
             lang.puzzle_title(puzzle.number(), &puzzle.texts(lang).title)
         });
         (!own.is_empty()).then(|| html! {
             <section key={puzzle.map_or("", |puzzle| puzzle.id)} class={puzzle.is_none().then_some("without-counts")}>
-                <h3>{ title }if puzzle.is_some() { <small>{ lang.solved_of(solved, own.len()) }</small> }</h3>
+                <h3>{ title }if puzzle.is_some() { <small>{ lang.solved_of(solved, students().count()) }</small> }</h3>
                 <table>
                     <thead><tr>
                         { heading(Column::Name, lang.column_name()) }{ heading(Column::Status, lang.column_result()) }
@@ -120,7 +121,7 @@ fn Row(props: &RowProps) -> Html {
         }
     };
     let (class, sign) = match row.status() {
-        ResultStatus::Solved => ("solved", icon(Icon::Check)),
+        ResultStatus::Solved if !row.is_repeat => ("solved", icon(Icon::Check)),
         ResultStatus::Unreadable => ("unreadable", html! { "!" }),
         _ => ("", Html::default()),
     };
