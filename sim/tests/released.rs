@@ -1,12 +1,14 @@
 //! Files and links of released versions still open without loss. `tests/samples` contains them and
 //! explains how they were made.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use raft_checker::verdict::Cause;
 use raft_model::linearizability::{Verdict, check, read_history, write_history};
+use raft_model::scenario::Op;
 use raft_recording::RaftstoreRule::SentBeforeSaved;
 use raft_recording::Recording;
 use raft_world::sharing::trace::{TraceError, verify};
@@ -201,8 +203,14 @@ fn a_failed_stage_of_0_4_0_is_read_whole_and_replays() {
 
 #[test]
 fn the_recordings_of_check_are_read_whole_and_show_their_causes() {
+    for version in ["0.7.0", "0.8.0"] {
+        assert_recordings_of_check(version);
+    }
+}
+
+fn assert_recordings_of_check(version: &str) {
     let read = |name: &str| {
-        let text = sample_0_2_0(&format!("../0.7.0/{name}.jsonl"));
+        let text = sample_0_2_0(&format!("../{version}/{name}.jsonl"));
         let recording = Recording::read(&text).unwrap();
         assert_eq!(recording.problems(), [], "{name}");
         assert_eq!(Recording::read(&recording.to_string()).unwrap(), recording, "{name}");
@@ -211,7 +219,7 @@ fn the_recordings_of_check_are_read_whole_and_show_their_causes() {
     for key in ["vote-lost", "wrong-last-log-term/sendRequestVote"] {
         let name = key.replace('/', ".");
         assert_eq!(Cause::named_in(&read(&name)).unwrap().key(), key);
-        let (answers, out) = (format!("../0.7.0/{name}.answers"), tempfile::tempdir().unwrap());
+        let (answers, out) = (format!("../{version}/{name}.answers"), tempfile::tempdir().unwrap());
         output(&["peers", "--replay", &answers, "--out", out.path().to_str().unwrap()], 1);
     }
     let assertion = read("test.TestUnitCommit2AB").failed_assertion().unwrap();
@@ -336,6 +344,18 @@ fn the_solutions_of_a_lesson_solve_its_tasks() {
     let written = SharedRun::from_link(&sample_0_2_0("task.link")).unwrap();
     assert_eq!(written, from_file("task.lesson.json"));
     assert_eq!([solve(&written), solve(&from_file("late-vote.lesson.json"))], [1, 3]);
+}
+
+#[test]
+fn a_regular_client_writes_the_keys_that_its_command_names() {
+    for (_, text) in samples("named-keys.json") {
+        let world = SharedRun::from_file(&text).unwrap().play().unwrap();
+        let keys = world.requests().filter_map(|request| match &request.op {
+            Op::Put { key, .. } => Some(key.as_str()),
+            _ => None,
+        });
+        assert_eq!(BTreeSet::from_iter(keys), ["größe", "x2"].into());
+    }
 }
 
 #[test]

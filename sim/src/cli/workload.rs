@@ -49,7 +49,7 @@ fn with_clients(
         && timeline.world().violation().is_none()
     {
         timeline.run_until(next_us, || true);
-        workloads.send_due_requests(&mut timeline);
+        workloads.send_due_requests(&mut timeline, &str::to_owned);
     }
     Ok(timeline.scenario())
 }

@@ -46,14 +46,14 @@ fn a_regular_client_starts_and_stops_by_command() {
     let mut world = World::new(&Scenario::new(3)).unwrap();
     world.run_until(2_000_000);
     assert_eq!(world.last_request(), 0);
-    world.apply(Command::WriteEvery { every_us: 100_000 }).unwrap();
+    world.apply(Command::write_every(100_000)).unwrap();
     world.run_until(5_000_000);
     let written = world.last_request();
     assert!(written > 10, "{written}");
-    world.apply(Command::WriteEvery { every_us: 0 }).unwrap();
+    world.apply(Command::write_every(0)).unwrap();
     world.run_until(8_000_000);
     assert!(world.last_request() <= written + 1);
-    assert!(Command::WriteEvery { every_us: u64::MAX }.validate(5).is_err());
+    assert!(Command::write_every(u64::MAX).validate(5).is_err());
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn members_change_in_a_log_that_begins_at_index_1() {
     assert_eq!(new.region().peers.len(), 3);
     let leader = world.node(world.leader().unwrap()).unwrap().peer().unwrap();
     assert_eq!(new.region(), leader.region());
-    world.apply(Command::WriteEvery { every_us: 0 }).unwrap();
+    world.apply(Command::write_every(0)).unwrap();
     world.run_until(world.now_us() + 3_000_000);
     let state = |store| world.node(store).unwrap().peer().unwrap().storage().fingerprint();
     assert_eq!(state(4), state(world.leader().unwrap()));

@@ -78,7 +78,7 @@ fn write_to_timeline(peers: u64, writes: u64, length: usize) {
 fn ten_hours() {
     grows_with_its_size("seconds", scaled(36_000), 200 * MB, |seconds| {
         let mut timeline = Timeline::new(cluster(5));
-        timeline.apply(Command::WriteEvery { every_us: SECOND }).unwrap();
+        timeline.apply(Command::write_every(SECOND)).unwrap();
         timeline.run_until(seconds * SECOND, || true);
         assert_served(timeline.world());
     });

@@ -5,7 +5,8 @@ use bytes::Bytes;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use raft_model::scenario::{
-    Command, DiskContents, InitialDisks, Op, Quantity, Records, Scenario, ScenarioError,
+    Command, DiskContents, DiskFault, InitialDisks, MemberChange, Op, Quantity, Records, Role,
+    Scenario, ScenarioError,
 };
 use raft_world::{Resume, World};
 
@@ -66,7 +67,13 @@ fn a_run_goes_on_from_the_disks_of_an_earlier_one() {
 fn it_is_the_same_run_as_one_that_is_resumed() {
     let before = played();
     let disks = before.nodes().map(|(id, node)| (id, node.disk().clone())).collect();
-    let resume = Resume { now_us: 8_000_000, epoch: 1, last_request: before.last_request(), disks };
+    let resume = Resume {
+        now_us: 8_000_000,
+        epoch: 1,
+        last_request: before.last_request(),
+        disks,
+        ..Resume::default()
+    };
     let start = resume.initial_disks(4);
     assert_eq!(start, before.disks_after_power_cut());
     let mut resumed =
@@ -89,6 +96,57 @@ fn disks_with_too_large_clocks_or_counters_are_refused() {
     ] {
         assert!(matches!(refused(resume), ScenarioError::Range { .. }));
     }
+}
+
+/// The next run, through the JSON of a link.
+fn after_power_cut(world: &World) -> World {
+    let json = serde_json::to_string(&from(world, world.disks_after_power_cut())).unwrap();
+    World::new(&serde_json::from_str(&json).unwrap()).unwrap()
+}
+
+fn play(world: &mut World, commands: impl IntoIterator<Item = Command>) {
+    commands.into_iter().for_each(|command| world.apply(command).unwrap());
+    world.run_until(world.now_us() + 3_000_000);
+    assert_eq!(world.violation(), None);
+}
+
+#[test]
+fn a_bad_disk_keeps_its_peer_down_for_the_same_reason_until_it_is_repaired() {
+    let disk = |fault| Command::Disk { peer: 2, fault };
+    let corrupt = |record| disk(DiskFault::Corrupt { record });
+    // In the last case, the torn write overwrites a corrupt record.
+    let all_and_tear = (0..60).map(corrupt).chain([disk(DiskFault::Tear)]).collect();
+    for faults in [vec![disk(DiskFault::Tear)], vec![corrupt(3)], all_and_tear] {
+        let mut before = World::new(&Scenario::new(1)).unwrap();
+        play(&mut before, [put(1)]);
+        play(&mut before, faults.into_iter().chain([put(2)]));
+        play(&mut before, [Command::Crash { peer: 2 }, Command::Restart { peer: 2 }]);
+        let mut world = after_power_cut(&after_power_cut(&before));
+        let reason = before.node(2).unwrap().failure();
+        assert!(reason.is_some() && world.node(2).unwrap().failure() == reason);
+        play(&mut world, [Command::HealAll, put(3)]);
+        let store = |id| world.node(id).unwrap().peer().unwrap().storage().fingerprint();
+        assert_eq!(store(2), store(1));
+    }
+}
+
+#[test]
+fn a_disk_that_has_lost_data_or_lied_stays_untrusted() {
+    for fault in [DiskFault::Wipe, DiskFault::RollBack, DiskFault::Lie] {
+        let mut before = World::new(&Scenario::new(1)).unwrap();
+        let faults = [DiskFault::KeepImage, fault].map(|fault| Command::Disk { peer: 2, fault });
+        play(&mut before, faults.into_iter().chain([put(1)]));
+        let world = after_power_cut(&after_power_cut(&before));
+        assert!(world.has_lost_durable_data() && world.node(2).unwrap().is_outside_the_model());
+    }
+}
+
+#[test]
+fn a_peer_that_has_missed_a_change_of_members_violates_nothing_at_the_next_start() {
+    let mut before = World::new(&Scenario::new(1)).unwrap();
+    let changes = vec![MemberChange { store: 5, role: Role::Gone }];
+    play(&mut before, [Command::Crash { peer: 1 }, Command::request(Op::Members { changes })]);
+    play(&mut after_power_cut(&before), [put(1)]);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The visible behaviour of a world: elections, requests, crashes, partitions, power cuts.
 
-use raft_model::scenario::{Command, Op, Outcome, Reply, Scenario, ScenarioError};
+use raft_model::scenario::{Command, Op, Outcome, Reply, Scenario};
 use raft_world::{HappeningKind, Resume, World};
 
 use crate::cluster::*;
@@ -174,7 +174,7 @@ fn a_power_cut_keeps_what_was_durable_and_terms_never_go_back() {
     };
     let before = terms(&world);
     let (now_us, last_request) = (world.now_us(), world.last_request());
-    let resume = Resume { now_us, epoch: 1, last_request, disks };
+    let resume = Resume { now_us, epoch: 1, last_request, disks, ..Resume::default() };
     let mut world = World::resume(&Scenario::new(11), resume).unwrap();
     assert!(terms(&world).iter().zip(&before).all(|(after, before)| after >= before));
     assert_eq!(get(&mut world, "k").as_deref(), Some("v"));
@@ -220,13 +220,6 @@ fn commands_that_do_not_fit_are_refused_and_do_nothing() {
 }
 
 #[test]
-fn a_disk_that_no_peer_can_start_from_is_refused_by_name() {
-    let resume = Resume { disks: [(1, raft_kv::Engines::default())].into(), ..Resume::default() };
-    let error = World::resume(&Scenario::new(1), resume).unwrap_err();
-    assert!(matches!(error, ScenarioError::Start { peer: 1, .. }), "{error}");
-}
-
-#[test]
 fn a_peer_without_its_disk_stays_down_until_it_is_wiped_live_and_in_a_replay() {
     let mut world = world(16);
     put(&mut world, "k", "v");
@@ -236,6 +229,7 @@ fn a_peer_without_its_disk_stays_down_until_it_is_wiped_live_and_in_a_replay() {
         epoch: 1,
         last_request: world.last_request(),
         disks: disks.filter(|(id, _)| *id != 2).collect(),
+        ..Resume::default()
     };
     let mut world = World::resume(world.scenario(), resume).unwrap();
     let is_down = |world: &World| world.node(2).unwrap().failure().is_some();

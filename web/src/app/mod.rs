@@ -14,11 +14,14 @@ mod tool;
 
 use std::rc::Rc;
 
+use yew::Callback;
+
 use self::page::{App, AppProps};
 use crate::platform::deferred_code::DeferredCode;
-use crate::platform::{gallery_file, url};
+use crate::platform::{gallery_file, url, window};
 use crate::session::Session;
 use crate::session::launch_options::LaunchOptions;
+use crate::ui::ViewSettings;
 
 pub fn run() {
     wasm_bindgen_futures::spawn_local(async {
@@ -31,7 +34,7 @@ pub fn run() {
         if launch.needs_deferred_code() && DeferredCode::load().await.is_none() {
             return fail_to_load("the code for recordings could not be loaded");
         }
-        match Session::open(&launch).await {
+        match Session::open(launch).await {
             Ok(session) => show(session),
             // `Session::open` only fails on a scenario that should be valid, so this is a bug.
             Err(error) => fail(&error.to_string()),
@@ -45,7 +48,24 @@ fn show(session: Rc<Session>) {
     // Remove the loading message.
     root.set_text_content(None);
     js_api::install(&session);
+    keep_writes_when_leaving(&session);
     yew::Renderer::<App>::with_root_and_props(root, AppProps { session }).render();
+}
+
+fn keep_writes_when_leaving(session: &Rc<Session>) {
+    let session = Rc::clone(session);
+    let leave = Callback::from(move |event: web_sys::Event| {
+        let LaunchOptions { shared, view, .. } =
+            LaunchOptions::parse("", url::fragment().as_deref());
+        let view = shared.and_then(Result::ok).map_or(view, |shared| shared.view);
+        if session.prepare_to_leave(ViewSettings::from_map(&view).to_map()) {
+            event.prevent_default();
+        }
+    });
+    // Only the first event can ask, and iOS sends only the second.
+    for event in ["beforeunload", "pagehide"] {
+        window::listen(event, leave.clone());
+    }
 }
 
 /// Makes `www/start.js` show the box for a missing part, which offers to load the page again.

@@ -38,7 +38,7 @@ struct Shown<C: BaseComponent<Properties = PanelProps>> {
 impl<C: BaseComponent<Properties = PanelProps>> Shown<C> {
     async fn new() -> Self {
         let launch = LaunchOptions { seed: Some(7), paused: true, ..LaunchOptions::default() };
-        let session = Session::open(&launch).await.unwrap();
+        let session = Session::open(launch).await.unwrap();
         session.act(SessionAction::GoToTime(0)).unwrap();
         session.step(200);
         let done = Rc::new(RefCell::new(Vec::new()));

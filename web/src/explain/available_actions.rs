@@ -108,7 +108,7 @@ pub(crate) fn of_client(world: &World, lang: Lang) -> Vec<AvailableAction> {
     let writes = world.writes_every_us() > 0;
     let every_us = if writes { 0 } else { WRITE_EVERY_US };
     let label = if writes { lang.stop_writing() } else { lang.go_on_writing_keys() };
-    actions.add(true, label, vec![Command::WriteEvery { every_us }]);
+    actions.add(true, label, vec![Command::write_every(every_us)]);
     let open = world.requests().rev().any(|request| request.outcome.is_none());
     for &fault in ClientFault::ALL {
         let enabled = open || !matches!(fault, ClientFault::Storm { .. });

@@ -55,7 +55,7 @@ texts! {
     word_disk_slow { "Disk slow" "磁盘缓慢" }
     word_disk_full { "Disk full" "磁盘已满" }
     word_disk_faulty { "Disk faulty" "磁盘故障" }
-    word_disk_lost_data { "Data lost" "数据丢失" }
+    word_disk_lost_data { "Untrusted" "不可信" }
     word_clock_stopped { "Clock frozen" "时钟停走" }
     word_clock_slow { "Clock slow" "时钟偏慢" }
     word_clock_fast { "Clock fast" "时钟偏快" }

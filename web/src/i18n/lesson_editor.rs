@@ -94,6 +94,9 @@ texts! {
     size_embed { "Embedded" "嵌入网页" }
     size_phone { "Phone" "手机" }
     draft_kept { "This browser keeps your draft." "此浏览器会保存你的草稿。" }
+    draft_is_being_saved { "Saving your draft…" "正在保存你的草稿…" }
+    save_draft { "Save draft as file" "将草稿保存为文件" }
+    share_lesson_lead { "Anybody who opens the link plays your lesson from its first step." "打开链接的人会从第一步开始播放你的课程。" }
     draft_not_kept {
         "This browser cannot keep the draft as it is now. Save it as a file before you leave."
         "此浏览器无法保存当前的草稿。离开之前请将它保存为文件。"

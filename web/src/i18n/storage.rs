@@ -156,8 +156,8 @@ texts! {
         "该集群已不再保存。没有任何改动。请选择另一个"
     }
     clusters_write(loss: &str) {
-        "The copy could not be saved, and nothing of it was kept. {loss}"
-        "副本无法保存，也没有留下任何部分。{loss}"
+        "The cluster could not be saved, and nothing of it was kept. {loss}"
+        "集群无法保存，也没有留下任何部分。{loss}"
     }
     copy_full { "The browser has no room left. Free some space and try again" "浏览器已没有空间。请释放一些空间后再试" }
     copy_too_large(mib: u64) {
@@ -172,8 +172,12 @@ texts! {
         "浏览器会一直保留保存的集群，直到你删除它们。"
     }
     storage_best_effort {
-        "The browser may delete saved clusters when it runs short of space or this page is not visited for long, and a private window forgets them when it closes. Export what matters."
-        "空间不足或长期未访问本页面时，浏览器可能删除保存的集群；隐私窗口关闭后会忘记它们。重要的集群请导出。"
+        "The browser may delete clusters, code and drafts when it runs short of space or after a long time without a visit: Safari does after a week. A private window forgets them when it closes. Export what matters."
+        "空间不足或长期未访问本页面时，浏览器可能删除集群、代码和草稿：Safari 在一周后就会删除。隐私窗口关闭后会忘记它们。重要的内容请导出。"
+    }
+    storage_refused {
+        "Your work is saved, but this browser may delete it: Safari does after a week without a visit."
+        "你的内容已保存，但此浏览器可能会删除它：一周未访问，Safari 就会删除。"
     }
     storage_unknown {
         "This browser does not say how long it keeps saved clusters. Export what matters."

@@ -264,6 +264,9 @@ impl InWords for DiskError {
             Self::Full => say!(lang, "{self}", "磁盘已满"),
             Self::PowerLost => say!(lang, "{self}", "写到一半时磁盘断电"),
             Self::Write => say!(lang, "{self}", "磁盘写入失败"),
+            Self::Inconsistent => {
+                say!(lang, "{self}", "磁盘上的记录与其他节点的矛盾，必须清空该磁盘")
+            }
             Self::Sync => say!(lang, "{self}", "磁盘同步失败，无法确定哪些已持久化"),
             Self::Torn { there, of } => {
                 say!(

@@ -23,6 +23,8 @@ texts! {
     key_is_taken { "This key exists, with the value" "此键已存在，当前的值为" }
     unsent_text_discarded { "Your unsent text was discarded." "已丢弃你未发送的文本。" }
     key_was_deleted(key: &str) { "You deleted the key “{key}”." "你删除了键“{key}”。" }
+    key_is_restored(key: &str) { "The key “{key}” comes back when the cluster commits it." "集群提交之后，键“{key}”就会恢复。" }
+    key_has_other_value(key: &str) { "The key “{key}” has another value now. Undo replaces it." "键“{key}”现在有了另一个值。撤销会替换它。" }
     write_key_hint { "Sends a put through Raft" "通过 Raft 发送一条 put" }
     value_is_escaped { "Quoted, to keep its carriage returns" "已加引号，以保留其中的回车符" }
     read_at_peer(peer: u64) { "Read it at peer {peer}" "在节点 {peer} 读取" }

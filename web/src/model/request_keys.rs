@@ -15,6 +15,12 @@ pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
     }
 }
 
+/// The keys that an operation writes or deletes by name.
+pub fn written_keys(op: &Op) -> impl Iterator<Item = &str> {
+    let parts = if let Op::Batch { ops } = op { ops } else { std::slice::from_ref(op) };
+    parts.iter().filter(|part| part.is_write()).flat_map(keys_of)
+}
+
 /// The entries that leaders have made of a request.
 pub fn proposals_of(request: &Request) -> &[Proposal] {
     request.recorded_attempts().map_or(&[], |attempts| &attempts.proposals)

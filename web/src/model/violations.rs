@@ -173,7 +173,7 @@ impl<'a> ChecksView<'a> {
         let planned = planned.iter().take_while(|timed| timed.at_us <= now.at_us);
         // A scenario leaves out the commands beyond its limit.
         let done = timeline.branch().commands().take_while(|(event, _)| *event <= now.events);
-        loses_durable_data(planned.chain(done.map(|(_, timed)| timed)))
+        loses_durable_data(timeline.world().scenario(), planned.chain(done.map(|(_, timed)| timed)))
     }
 
     /// The state of each invariant, in the order of their table.
@@ -364,6 +364,8 @@ mod tests {
         let view = ChecksView::of(&simulation, None);
         assert_eq!(view.status(), Status::LostData);
         assert!(view.states().iter().all(|it| it.1 == InvariantState::NotPromised));
+        let reloaded = Simulation::load(&simulation.stored_data(), false).unwrap().unwrap();
+        assert_eq!(status(&reloaded), Status::LostData);
         simulation.timeline_mut().undo();
         assert_eq!(status(&simulation), Status::Holds);
     }

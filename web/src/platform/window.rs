@@ -30,6 +30,13 @@ pub(crate) fn scroll_to_top(selector: &str) {
     }
 }
 
+/// Returns true if this page has come by a reload, and not by a link, Back or a typed address.
+pub(crate) fn was_reloaded() -> bool {
+    let entries = window().and_then(|it| Some(it.performance()?.get_entries_by_type("navigation")));
+    let kind = entries.and_then(|all| js_sys::Reflect::get(&all.get(0), &"type".into()).ok());
+    kind.is_some_and(|kind| kind == "reload")
+}
+
 /// Calls `changed` when the system's theme changes.
 pub(crate) fn watch_system_theme(changed: &Callback<()>) {
     watch_media("(prefers-color-scheme: dark)", changed.reform(|_| ()));
@@ -155,4 +162,16 @@ pub(crate) fn reload() {
     if let Some(window) = window() {
         let _ = window.location().reload();
     }
+}
+
+/// Adds an event listener to the window. The listener is never removed.
+pub(crate) fn listen<E: wasm_bindgen::convert::FromWasmAbi + 'static>(
+    event: &str,
+    heard: Callback<E>,
+) {
+    let Some(window) = window() else { return };
+    let listener = Closure::<dyn Fn(E)>::new(move |event| heard.emit(event));
+    let function = listener.as_ref().unchecked_ref();
+    let _ = window.add_event_listener_with_callback(event, function);
+    listener.forget();
 }

@@ -2,7 +2,8 @@
 //! both as links, and one name for all puzzles.
 
 use super::{Attempt, Ending, Puzzle, ending_with};
-use crate::platform::kept::{Kept, KeptWork};
+use crate::platform::kept::Kept;
+use crate::storage::{KeptWork, work_mirror};
 
 const NAME: &str = "raft-playground-name";
 
@@ -34,7 +35,7 @@ impl Attempt {
             None => stored.with_kept_name().merged_with(linked),
             merged => merged,
         };
-        own.map(Self::with_kept_name)
+        own.map(Self::with_kept_name).filter(|own| own.name.trim().starts_with(&linked.name))
     }
 
     pub(crate) fn kept(puzzle: &'static Puzzle) -> Self {
@@ -48,7 +49,7 @@ impl Attempt {
 
     /// Returns false if the browser refuses to keep it.
     pub(crate) fn keep_as_solution(&self) -> bool {
-        self.to_link().is_ok_and(|link| Kept::ForAllTabs.set(&solution_key(self.puzzle), &link))
+        self.to_link().is_ok_and(|link| work_mirror::set(&solution_key(self.puzzle), &link))
     }
 
     /// Up to 0.7.0, localStorage holds a solution only as the attempt. Call this before replacing that.
@@ -68,7 +69,18 @@ impl Attempt {
         self
     }
 
+    /// This attempt as the reader's own. None if it bears the name of somebody else.
+    pub(crate) fn adopted(&self) -> Option<Self> {
+        if !self.name.trim().is_empty()
+            && Kept::ForAllTabs.get(NAME).is_none_or(|it| it.trim().is_empty())
+        {
+            self.keep_name();
+        }
+        let own = self.clone().with_kept_name();
+        [own.name.trim(), ""].contains(&self.name.trim()).then_some(own)
+    }
+
     pub(crate) fn keep_name(&self) {
-        Kept::ForAllTabs.set(NAME, &self.name);
+        work_mirror::set(NAME, &self.name);
     }
 }

@@ -1,4 +1,4 @@
-//! Exports and imports clusters as files.
+//! Exports and imports clusters as files, and saves a run in memory as a cluster.
 //!
 //! A saved cluster is always read from its database, because another tab may have written to it.
 
@@ -57,6 +57,24 @@ impl Session {
         }
     }
 
+    /// Writes the shown branch into a new cluster, and goes on in that. Returns its number.
+    ///
+    /// # Errors
+    /// The browser cannot save it. Nothing has changed.
+    pub(crate) async fn save_run(self: &Rc<Self>, name: String) -> Result<u64, ClusterListError> {
+        let (run_id, peers) = (self.run_id(), self.read(|run| members(run.world()).len() as u64));
+        let file = self.file_of(name, self.read(Simulation::stored_data));
+        let cluster = ClusterList::default().import(&file, peers, unix_time_ms()).await?.id;
+        if self.run_id() == run_id {
+            self.open_cluster(
+                cluster,
+                OpenOptions { is_present_run: true, ..OpenOptions::default() },
+            )
+            .await;
+        }
+        Ok(cluster)
+    }
+
     fn file_of(&self, name: String, contents: StoredData) -> ExportFile {
         ExportFile {
             name,
@@ -79,7 +97,7 @@ impl Session {
         }
         let added = ClusterList::default().import(&file, peers, unix_time_ms()).await;
         let id = added.map_err(ImportError::NotAdded)?.id;
-        self.ask_to_keep_storage();
+        self.ask_to_keep_cluster(id);
         Ok(Some(id))
     }
 

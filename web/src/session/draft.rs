@@ -13,6 +13,7 @@ use crate::i18n::Lang;
 use crate::lessons::draft::{CaptureTarget, LessonDraft, fresh_cluster};
 use crate::lessons::{LessonAction, LessonPlayer};
 use crate::model::draft_loss::DraftLoss;
+use crate::storage::work_mirror::Durability;
 
 /// An action of the lesson editor that affects the shown run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,9 +31,12 @@ impl Session {
         self.draft.borrow().clone()
     }
 
-    /// Returns true if the draft would survive a reload as it is.
-    pub(crate) fn is_draft_saved(&self) -> bool {
-        self.draft_storage.borrow().is_saved()
+    pub(crate) fn draft_durability(&self) -> Durability {
+        self.draft_storage.borrow().durability()
+    }
+
+    pub(crate) fn save_draft_as_file(&self) {
+        self.current_draft().inspect(|draft| draft.save_as_file());
     }
 
     /// Returns true if the run is a step of the draft, which the editor has opened.
@@ -64,8 +68,12 @@ impl Session {
         if let Some(lang) = only {
             copy.keep_only(lang);
         }
+        self.replace_draft(copy);
+    }
+
+    pub(super) fn replace_draft(&self, draft: LessonDraft) {
         self.current_draft();
-        self.change_draft(Some(Rc::new(copy)), Some(DraftLoss::Replaced));
+        self.change_draft(Some(Rc::new(draft)), Some(DraftLoss::Replaced));
     }
 
     pub(crate) fn discard_draft(self: &Rc<Self>) {
@@ -92,10 +100,10 @@ impl Session {
     pub(crate) fn edit_draft_during_capture(&self, change: impl FnOnce(&mut LessonDraft)) {
         let Some(before) = self.draft() else { return };
         let mut draft = (*before).clone();
-        if !self.shows_draft() {
-            draft.forget_picture();
-        }
         change(&mut draft);
+        if !draft.is_same_lesson(&before) {
+            self.ask_to_keep_storage(|session| session.save_draft_as_file());
+        }
         let loss = draft.loss_since(&before);
         self.change_draft(Some(Rc::new(draft)), loss);
     }
@@ -119,7 +127,6 @@ impl Session {
             storage.remove();
             return true;
         };
-        self.ask_to_keep_storage();
         storage.write(draft.to_json()).is_none()
     }
 
@@ -149,7 +156,6 @@ impl Session {
         let expected = self.draft().filter(|_| loss != DraftLoss::ChangedInOtherTab);
         let restore = move |session: &Rc<Self>| {
             let has_later_edits = !is_same(session.current_draft().as_ref(), expected.as_ref());
-            Rc::make_mut(&mut lost).forget_picture();
             session.change_draft(Some(lost), has_later_edits.then_some(DraftLoss::LaterEdits));
         };
         self.offer_undo(move |lang| lang.draft_loss(loss), restore);
@@ -199,7 +205,7 @@ impl Session {
                 let captured = self.draft_with_capture();
                 self.edit_draft_during_capture(LessonDraft::drop_capture);
                 // The dropped commands are still in the picture, and must not begin the next step.
-                self.forget_picture();
+                self.note_picture();
                 if let Some(captured) = captured {
                     self.offer_draft(captured, DraftLoss::Capture(capture.step));
                 }
@@ -219,13 +225,6 @@ impl Session {
 
     fn note_picture(&self) {
         self.edit_draft(|draft| self.read(|now| draft.note_picture(now)));
-    }
-
-    /// Call this when the picture moves on without the author, as in a preview.
-    pub(super) fn forget_picture(&self) {
-        if let Some(draft) = &mut *self.draft.borrow_mut() {
-            Rc::make_mut(draft).forget_picture();
-        }
     }
 
     /// Shows the draft in the playground: at the moment when the reader starts to act in `step`, or

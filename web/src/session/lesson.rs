@@ -61,7 +61,6 @@ impl Session {
 
     pub(super) fn continue_lesson(&self, what: LessonAction) -> Result<(), TimelineError> {
         self.keep_capture();
-        self.forget_picture();
         let mut lesson = self.lesson.borrow_mut();
         let Some(player) = lesson.as_mut() else { return Ok(()) };
         let run = player.run_changes();

@@ -49,6 +49,10 @@ pub(crate) enum NoticeKind {
     SavedClusterFree,
     NotExported(ClusterListError),
     NotImported(ImportError),
+    /// The run that should have become a saved cluster stays in memory.
+    NotSaved(ClusterListError),
+    /// The browser has refused to keep the page's storage for good.
+    NotPersistent,
     /// The cluster of a file runs in memory, because of its size.
     TooLargeToSave,
     Recording(RecordingNotice),
@@ -77,6 +81,8 @@ pub(crate) enum NoticeAction {
     TakeOver,
     /// Save the cluster as a file.
     Export,
+    /// Save the work that the user has changed last as a file.
+    SaveWork,
     /// Open the list of saved clusters.
     ShowClusters,
     /// Delete the saved cluster, and start a new one.
@@ -106,12 +112,18 @@ impl NoticeKind {
             Self::Observing => lang.watching().into(),
             Self::ObservedClusterFree => lang.watching_free().into(),
             Self::SavedClusterFree => lang.cluster_vacant().into(),
-            Self::NotExported(error) => error.text(lang),
+            Self::NotExported(error) | Self::NotSaved(error) => error.text(lang),
+            Self::NotPersistent => lang.storage_refused().into(),
             Self::NotImported(error) => error.text(lang),
             Self::TooLargeToSave => lang.too_large_to_save(BYTES_MAX >> 20),
             Self::Recording(notice) => notice.text(lang),
             Self::Update => lang.update_ready().into(),
         }
+    }
+
+    /// Returns true if the notice holds for every run and cluster.
+    pub(super) fn is_about_page(&self) -> bool {
+        matches!(self, Self::Update | Self::NotPersistent)
     }
 
     /// Returns true if the notice describes the run that is shown.
@@ -138,7 +150,7 @@ impl NoticeKind {
             | Self::ResultRefused(_)
             | Self::Recording(RecordingNotice::Missing)
             | Self::PreviousClusterKept => &[NoticeAction::OpenSavedCluster],
-            Self::Warning(Warning::Damaged { .. }) | Self::NotExported(_) => {
+            Self::Warning(Warning::Damaged { .. }) | Self::NotExported(_) | Self::NotSaved(_) => {
                 &[NoticeAction::ShowClusters]
             }
             Self::NotOpened(OpenError::Missing | OpenError::Sandboxed)
@@ -166,6 +178,7 @@ impl NoticeKind {
             Self::NotOpened(_) | Self::DiskLost(DiskLost::Upgraded) => &[NoticeAction::Reload],
             Self::DiskLost(_) => &[NoticeAction::Export, NoticeAction::Reload],
             Self::Observing | Self::ObservedClusterFree => &[NoticeAction::TakeOver],
+            Self::NotPersistent => &[NoticeAction::SaveWork],
             Self::Update => &[NoticeAction::Update],
         }
     }
@@ -179,7 +192,7 @@ impl NoticeAction {
             Self::OpenSavedCluster => lang.open_mine(),
             Self::Observe => lang.watch(),
             Self::TakeOver => lang.take_over(),
-            Self::Export => lang.export_as_file(),
+            Self::Export | Self::SaveWork => lang.export_as_file(),
             Self::ShowClusters => lang.clusters(),
             Self::Erase => lang.erase(),
         }

@@ -131,19 +131,10 @@ impl Session {
         }
     }
 
-    /// Ends a run. If that loses writes of the user, Undo shows the run again, in memory.
-    fn close_run(&self, mut run: Simulation) {
-        let writes = run.unsaved_writes();
-        if writes > 0 {
-            run.stop_saving();
-            run.set_running(false);
-            self.offer_undo(
-                move |lang| lang.run_closed(writes),
-                |session| {
-                    session.replace_in_memory(run);
-                    session.remove_notices_about_run();
-                },
-            );
+    pub(super) fn for_each_parked_run(&self, mut visit: impl FnMut(&Simulation)) {
+        if let Some(ParkedRun { simulation, interrupted, .. }) = &*self.parked.borrow() {
+            visit(simulation);
+            interrupted.as_deref().map(visit);
         }
     }
 

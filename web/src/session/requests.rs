@@ -41,6 +41,7 @@ impl Session {
     }
 
     pub(super) fn resolve_finished_requests(&self) {
+        self.follow_restorations();
         let branch = self.read(|now| now.timeline().branch().id());
         let is_over =
             |it: &mut PendingRequest| it.branch != branch || self.read(|now| now.is_settled(it.id));
@@ -60,7 +61,7 @@ impl Session {
     /// cut must not make the browser ask a question.
     pub(crate) fn note_typed<'a>(&self, mut commands: impl Iterator<Item = &'a Command>) {
         if self.read(Simulation::is_saved) && commands.any(writes_to_store) {
-            self.ask_to_keep_storage();
+            self.ask_to_keep_cluster(self.cluster());
         }
     }
 

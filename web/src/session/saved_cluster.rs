@@ -11,14 +11,14 @@ use wasm_bindgen_futures::spawn_local;
 use super::notices::{Notice, NoticeKind};
 use super::{Session, random_seed};
 use crate::model::first_run::{first_run, new_scenario};
-use crate::model::simulation::Simulation;
+use crate::model::simulation::{LoadError, Simulation};
 use crate::model::stores::members;
 use crate::platform::animation_frame::now_ms;
 use crate::platform::kept::Kept;
 use crate::platform::wait;
 use crate::storage::{
-    self, ClusterList, CommitPosition, Disk, DiskLost, DiskOptions, Observer, ObserverEvent,
-    OpenError, PageLifecycle, Persistence, Warning, Writer,
+    self, Batch, ClusterList, CommitPosition, Disk, DiskLost, DiskOptions, Observer, ObserverEvent,
+    OpenError, PageLifecycle, StoredData, Warning, Writer,
 };
 
 /// sessionStorage and localStorage hold the number of the last opened cluster under this key.
@@ -40,6 +40,8 @@ pub(crate) struct OpenOptions {
     pub(crate) erase: bool,
     /// If nothing is stored, save the present run instead of a new one.
     pub(crate) keep_run: bool,
+    /// The cluster was just made of the present run, which goes on in it.
+    pub(crate) is_present_run: bool,
     /// True if the page opens the cluster by itself. The cluster must then not replace a run that
     /// the user works on.
     pub(crate) unasked: bool,
@@ -70,7 +72,6 @@ pub(super) struct SavedCluster {
     /// The user has chosen a run in memory. False if the run is in memory only because the saved
     /// cluster could not be opened.
     detached: Cell<bool>,
-    has_asked_to_keep_storage: Cell<bool>,
 }
 
 /// A cluster that another tab runs.
@@ -123,14 +124,6 @@ impl Session {
     /// Returns true if a power cut may lose acknowledged writes.
     pub(crate) fn is_relaxed(&self) -> bool {
         self.saved_cluster.relaxed.get()
-    }
-
-    /// Call this when the user has saved something of their own. The first call of a visit asks the
-    /// browser not to evict the page's storage.
-    pub(crate) fn ask_to_keep_storage(&self) {
-        if !self.embedded && !self.saved_cluster.has_asked_to_keep_storage.replace(true) {
-            spawn_local(async { _ = Persistence::request().await });
-        }
     }
 
     /// Returns true if this tab runs and saves the cluster with this number.
@@ -266,7 +259,7 @@ impl Session {
         let before = self.run_id();
         let opened = Disk::open(&options, on_loss).await;
         self.remove_notice(&NoticeKind::Opening);
-        if opening.unasked && self.run_id() != before {
+        if (opening.unasked || opening.is_present_run) && self.run_id() != before {
             // The user has opened something else meanwhile.
             return;
         }
@@ -274,14 +267,14 @@ impl Session {
             Ok(_) if opening.unasked && self.read(Simulation::was_changed_by_user) => {
                 self.add_notice(NoticeKind::SavedClusterFree, cluster);
             }
-            Ok((disk, contents)) => match Simulation::load(&contents, self.should_run()) {
+            Ok((disk, contents)) => match self.load(&contents, opening) {
                 Ok(loaded) => {
                     self.clear_notices();
                     self.saved_cluster.relaxed.set(contents.warnings.contains(&Warning::Relaxed));
                     for warning in contents.warnings {
                         self.add_notice(NoticeKind::Warning(warning), cluster);
                     }
-                    self.attach(cluster, disk, loaded, opening.keep_run);
+                    self.attach(cluster, disk, loaded, opening);
                     number.set(self.saved_cluster.openings.get());
                     self.record_use(cluster).await;
                 }
@@ -298,22 +291,33 @@ impl Session {
         self.mark_changed();
     }
 
+    fn load(
+        &self,
+        contents: &StoredData,
+        opening: OpenOptions,
+    ) -> Result<Option<Simulation>, LoadError> {
+        if opening.is_present_run {
+            Ok(None)
+        } else {
+            Simulation::load(contents, self.should_run())
+        }
+    }
+
     /// Makes the run in memory a saved cluster. If the browser cannot save, the run stays in memory,
-    /// as the toolbar says.
+    /// and a notice gives the reason.
     pub(crate) fn save_as_new_cluster(self: &Rc<Self>, name: String) {
         self.close_parked_runs();
         self.saved_cluster.detach();
         // The reader of the story has not asked for a new cluster, and will miss the old one.
         let previous = last_opened_cluster().filter(|_| self.comes_from_story());
-        let (session, run_id) = (Rc::clone(self), self.run_id());
+        let session = Rc::clone(self);
         spawn_local(async move {
-            let created = ClusterList::default().create(&name, unix_time_ms()).await;
-            if let Some(entry) = created.ok().filter(|_| session.run_id() == run_id) {
-                let opening = OpenOptions { keep_run: true, ..OpenOptions::default() };
-                session.open_cluster(entry.id, opening).await;
-                if let Some(previous) = previous {
+            match (session.save_run(name).await, previous) {
+                (Err(error), _) => session.show_notice(NoticeKind::NotSaved(error)),
+                (Ok(_), Some(previous)) if session.comes_from_story() => {
                     session.show_notice_about(NoticeKind::PreviousClusterKept, previous);
                 }
+                (Ok(_), _) => {}
             }
         });
     }
@@ -355,7 +359,7 @@ impl Session {
         cluster: u64,
         disk: Disk,
         loaded: Option<Simulation>,
-        keep_run: bool,
+        OpenOptions { keep_run, is_present_run, .. }: OpenOptions,
     ) {
         let running = self.should_run();
         self.close_parked_runs();
@@ -364,9 +368,17 @@ impl Session {
         self.saved_cluster.position.set(disk.position());
         let durable = disk.position().sequence;
         let session = Rc::downgrade(self);
+        // The next visit must not open a cluster that has nothing on its disks.
+        let is_empty = Cell::new(loaded.is_none() && !is_present_run);
+        if !is_empty.get() {
+            remember_cluster(cluster);
+        }
         let writer = Writer::new(disk, move |durable| {
             let session = session.upgrade();
             if let Some(session) = session.filter(|s| s.saved_cluster.openings.get() == opening) {
+                if is_empty.take() {
+                    remember_cluster(cluster);
+                }
                 session.with_saved_run(|run| run.set_durable(durable));
                 session.mark_changed();
             }
@@ -374,7 +386,9 @@ impl Session {
         let was_saved = loaded.is_some();
         // A scenario with nothing but a seed is always valid.
         let fresh = || Simulation::new(&new_scenario(random_seed()), running).ok();
-        if let Some(next) = loaded.or_else(|| if keep_run { None } else { fresh() }) {
+        if let Some(next) =
+            loaded.or_else(|| if keep_run || is_present_run { None } else { fresh() })
+        {
             self.replace_and_close(next);
         }
         // A run that is saved is the user's own, wherever it has come from.
@@ -382,14 +396,20 @@ impl Session {
         self.puzzle.take();
         let everything = self.simulation.borrow_mut().start_saving(durable);
         if !was_saved {
-            writer.push(everything);
+            let mut batch = Batch::default();
+            if is_present_run {
+                // The run may have gone on since its first write.
+                batch.clear();
+            }
+            batch.merge(everything);
+            writer.push(batch);
         }
         *self.saved_cluster.page_lifecycle.borrow_mut() = Some(PageLifecycle::follow(&writer));
         *self.saved_cluster.writer.borrow_mut() = Some(writer.clone());
         self.saved_cluster.cluster.set(cluster);
         self.saved_cluster.name.take();
         self.saved_cluster.detached.set(false);
-        remember_cluster(cluster);
+        self.move_key_offers_to(cluster);
         // If the storage is full, the disk opens but is already lost for writing. Report that now.
         if let Some(loss) = writer.loss() {
             self.on_disk_lost(&loss);
@@ -508,10 +528,7 @@ impl Session {
         self.saved_cluster.observed.borrow().as_ref().is_some_and(|observed| observed.stale.get())
     }
 
-    fn show_observed(
-        &self,
-        read: Result<Result<Option<Simulation>, crate::model::simulation::LoadError>, OpenError>,
-    ) {
+    fn show_observed(&self, read: Result<Result<Option<Simulation>, LoadError>, OpenError>) {
         match read {
             Ok(Ok(Some(simulation))) => self.replace_and_close(simulation),
             // The tab that runs the cluster has deleted the records, and will write new ones.
@@ -524,9 +541,9 @@ impl Session {
         self.mark_changed();
     }
 
-    /// Removes all notices except the notice about an update.
+    /// Removes all notices that are about a run or a cluster.
     fn clear_notices(&self) {
-        self.notices.borrow_mut().retain(|notice| notice.kind == NoticeKind::Update);
+        self.notices.borrow_mut().retain(|notice| notice.kind.is_about_page());
     }
 
     /// Removes the notices that describe the run. A lesson or a puzzle has its own way back.
@@ -538,7 +555,8 @@ impl Session {
     pub(crate) fn forget_cluster(&self, cluster: u64) {
         self.notices
             .borrow_mut()
-            .retain(|notice| notice.cluster != cluster || notice.kind == NoticeKind::Update);
+            .retain(|notice| notice.cluster != cluster || notice.kind.is_about_page());
+        self.drop_key_offers_of(cluster);
         let number = cluster.to_string();
         for storage in STORAGES {
             if storage.get(LAST).as_ref() == Some(&number) {

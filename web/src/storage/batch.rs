@@ -101,7 +101,7 @@ impl Batch {
         &self.wiped
     }
 
-    pub(super) fn writes(&self) -> impl Iterator<Item = (&Key, Option<&Bytes>)> {
+    pub(crate) fn writes(&self) -> impl Iterator<Item = (&Key, Option<&Bytes>)> {
         self.writes.iter().map(|(key, value)| (key, value.as_ref()))
     }
 

@@ -46,13 +46,20 @@ extern "C" {
 }
 
 impl Database {
-    /// Starts a strict transaction over all stores. It completes when the data is on the physical
-    /// disk. A default transaction completes when the operating system has the data, so a power cut
-    /// could lose the data.
+    /// Starts a strict transaction over all stores of a cluster.
     pub(super) fn write(&self) -> Result<IdbTransaction, BrowserError> {
+        self.write_strictly(store_names())
+    }
+
+    /// Starts a transaction that completes when the data is on the physical disk. A default
+    /// transaction completes when the operating system has the data, so a power cut could lose it.
+    pub(super) fn write_strictly(
+        &self,
+        stores: impl IntoIterator<Item = &'static str>,
+    ) -> Result<IdbTransaction, BrowserError> {
         let options = Object::new();
         Reflect::set(&options, &"durability".into(), &"strict".into())?;
-        self.over("readwrite", &options, store_names())
+        self.over("readwrite", &options, stores)
     }
 
     /// A read-only transaction over all stores. It sees complete writes only.

@@ -47,6 +47,7 @@ mod engine;
 mod error;
 mod export_file;
 mod idb;
+mod kept_work;
 mod lock;
 mod loss_monitor;
 mod observer;
@@ -58,11 +59,13 @@ mod recordings;
 mod released_tests;
 mod rollback_detector;
 mod schema;
+mod side_database;
 mod stored_data;
 pub(crate) mod story_disks;
 #[cfg(test)]
 #[cfg(target_arch = "wasm32")]
 mod tests;
+pub(crate) mod work_mirror;
 mod write_queue;
 
 use std::rc::Rc;
@@ -75,6 +78,7 @@ pub use error::{
     BrowserError, ClusterListError, DamageKind, DiskLost, FileError, OpenError, Unreadable, Warning,
 };
 pub use export_file::{ExportFile, FILE_BYTES_MAX};
+pub(crate) use kept_work::{ChangedElsewhere, KeptWork};
 pub(crate) use observer::until_free;
 pub use observer::{Observer, ObserverEvent};
 pub use page_lifecycle::PageLifecycle;

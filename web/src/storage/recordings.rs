@@ -6,13 +6,13 @@
 
 use js_sys::Array;
 use wasm_bindgen::prelude::*;
-use web_sys::{Blob, IdbDatabase, IdbObjectStore, IdbOpenDbRequest, IdbRequest};
+use web_sys::Blob;
 
-use super::error::{BrowserError, OpenError};
-use super::{NAME, idb};
+use super::error::OpenError;
+use super::idb;
+use super::side_database::SideDatabase;
 
-const VERSION: u32 = 1;
-const STORE: &str = "recordings";
+const DATABASE: SideDatabase = SideDatabase { store: "recordings", version: 1 };
 
 /// A recording as the browser keeps it.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,7 +35,7 @@ impl StoredRecording {
 
     /// All recordings whose records are intact.
     pub(crate) async fn load_all() -> Result<Vec<Self>, OpenError> {
-        let values: Array = request(&|store| store.get_all()).await?.unchecked_into();
+        let values: Array = DATABASE.request(&|store| store.get_all()).await?.unchecked_into();
         Ok(values.iter().filter_map(|value| Self::decode(value.dyn_ref()?)).collect())
     }
 
@@ -43,11 +43,11 @@ impl StoredRecording {
         let (id, name) = (JsValue::from_str(&self.id), JsValue::from_str(&self.name));
         let added_ms = idb::from_u64(self.added_ms);
         let value = Array::of5(&id, &name, &added_ms, &self.failed.into(), &self.text);
-        request(&|store| store.put_with_key(&value, &id)).await.map(drop)
+        DATABASE.request(&|store| store.put_with_key(&value, &id)).await.map(drop)
     }
 
     pub(crate) async fn delete(id: &str) -> Result<(), OpenError> {
-        request(&|store| store.delete(&id.into())).await.map(drop)
+        DATABASE.request(&|store| store.delete(&id.into())).await.map(drop)
     }
 
     fn decode(value: &Array) -> Option<Self> {
@@ -59,22 +59,4 @@ impl StoredRecording {
             text: value.get(4).dyn_into().ok()?,
         })
     }
-}
-
-/// Makes one request. Returns its result when its transaction is complete.
-async fn request(
-    make: &dyn Fn(&IdbObjectStore) -> Result<IdbRequest, JsValue>,
-) -> Result<JsValue, OpenError> {
-    let create = |request: &IdbOpenDbRequest, _: u64| {
-        let database: IdbDatabase = request.result()?.unchecked_into();
-        database.create_object_store(STORE).map(drop)
-    };
-    let database = idb::open(&format!("{NAME}.{STORE}"), Some(VERSION), Box::new(create)).await?;
-    let transaction = database.write_one(STORE);
-    // The browser closes the database after the transaction.
-    database.close();
-    let transaction = transaction?;
-    let request = make(&idb::store(&transaction, STORE)?).map_err(BrowserError::from)?;
-    idb::until_complete(&transaction).await?;
-    Ok(request.result().map_err(BrowserError::from)?)
 }

@@ -69,7 +69,7 @@ fn steps_back_pass_the_same_moments_in_one_visit() {
 fn a_step_ends_even_if_nothing_can_happen() {
     let mut simulation = first_visit();
     let pauses = (1..=5).map(|peer| Command::Pause { peer });
-    let commands: Vec<_> = pauses.chain([Command::WriteEvery { every_us: 0 }]).collect();
+    let commands: Vec<_> = pauses.chain([Command::write_every(0)]).collect();
     simulation.apply_all(&commands).unwrap();
     simulation.step_forward();
     assert_eq!(simulation.world().now_us() / 1_000_000, 10);
@@ -95,10 +95,10 @@ fn one_undo_takes_back_one_gesture_even_in_the_same_microsecond() {
 fn the_automatic_client_stops_at_a_request_unless_the_user_has_started_it() {
     let mut simulation = first_visit();
     let read = [Command::request(Op::Get { key: "x".into() })];
-    assert_eq!(simulation.stop_of_writer(&[Command::Crash { peer: 1 }]), None);
-    assert_eq!(simulation.stop_of_writer(&read), Some(Command::WriteEvery { every_us: 0 }));
-    simulation.apply(Command::WriteEvery { every_us: 100_000 }).unwrap();
-    assert_eq!(simulation.stop_of_writer(&read), None);
+    assert_eq!(simulation.change_of_writer(&[Command::Crash { peer: 1 }]), None);
+    assert_eq!(simulation.change_of_writer(&read), Some(Command::write_every(0)));
+    simulation.apply(Command::write_every(100_000)).unwrap();
+    assert_eq!(simulation.change_of_writer(&read), None);
 }
 
 #[test]

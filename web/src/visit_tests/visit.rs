@@ -259,7 +259,7 @@ impl Visit {
         };
         match self.pick(all.parts()).filter(|_| self.below(8) > 0) {
             Some((_, new)) => Command::Configure(Box::new(new)),
-            None => Command::WriteEvery { every_us: 200_000 * (factor - 1) },
+            None => Command::write_every(200_000 * (factor - 1)),
         }
     }
 
@@ -360,7 +360,13 @@ fn scenario(seed: u64) -> Scenario {
             earlier.run_until(3_000_000);
             let disks = earlier.nodes().map(|(id, node)| (id, node.disk().clone())).collect();
             let last_request = earlier.last_request();
-            let resume = raft_world::Resume { now_us: 3_000_000, epoch: 1, last_request, disks };
+            let resume = raft_world::Resume {
+                now_us: 3_000_000,
+                epoch: 1,
+                last_request,
+                disks,
+                ..raft_world::Resume::default()
+            };
             World::resume(&base, resume).unwrap().scenario().clone()
         }
         5 => Scenario { version: 1, ..base },

@@ -8,7 +8,9 @@ use crate::scenario::faults::{
 };
 use crate::scenario::message_filter::MessageFilter;
 use crate::scenario::new_settings::NewSettings;
-use crate::scenario::{HOUR_US, Op, PEERS_MAX, Quantity, STORES_MAX, ScenarioError, in_range};
+use crate::scenario::{
+    HOUR_US, Op, PEERS_MAX, Quantity, STORES_MAX, ScenarioError, in_range, validate_key,
+};
 use crate::sorting;
 
 const WAYS_MAX: usize = STORES_MAX * STORES_MAX;
@@ -140,6 +142,10 @@ pub enum Command {
     WriteEvery {
         /// The pause. 0 means that the client stops.
         every_us: u64,
+        /// The keys to write. None means [`REGULAR_KEYS`].
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        #[serde(deserialize_with = "bounded::list::<_, _, REGULAR_KEYS_MAX>")]
+        keys: Vec<String>,
     },
     /// Adds a peer as a learner, and promotes it when it has caught up. The command waits for a
     /// leader as long as necessary. A request that changes the role of this peer cancels it.
@@ -154,6 +160,9 @@ pub enum Command {
 
 /// The number of possible clients. Client numbers start at 0.
 pub const CLIENTS_MAX: u64 = 1_000;
+/// The keys of the regular client, unless a command names others.
+pub const REGULAR_KEYS: [&str; 3] = ["x", "y", "z"];
+const REGULAR_KEYS_MAX: usize = 16;
 
 impl ProcessFault {
     /// The command with this effect on `peer`.
@@ -208,6 +217,11 @@ impl Command {
     /// A request of client 0 to the leader.
     pub fn request(op: Op) -> Self {
         Self::Request { client: 0, op, to: None }
+    }
+
+    /// Lets the regular client write [`REGULAR_KEYS`], or stops it with 0.
+    pub fn write_every(every_us: u64) -> Self {
+        Self::WriteEvery { every_us, keys: Vec::new() }
     }
 
     /// Cuts off a peer from all others.
@@ -284,8 +298,10 @@ impl Command {
                 op.validate(peers)
             }
             Self::Configure(new) => new.validate(),
-            Self::WriteEvery { every_us } => {
-                in_range(Quantity::PauseBetweenWrites, *every_us, 0, HOUR_US)
+            Self::WriteEvery { every_us, keys } => {
+                in_range(Quantity::PauseBetweenWrites, *every_us, 0, HOUR_US)?;
+                in_range(Quantity::NumberOfKeys, keys.len() as u64, 0, REGULAR_KEYS_MAX as u64)?;
+                keys.iter().try_for_each(|key| validate_key(key))
             }
         }
     }

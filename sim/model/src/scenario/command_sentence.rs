@@ -41,8 +41,8 @@ pub fn sentence(command: &Command) -> String {
         }
         Command::AddPeer { peer } => format!("n{peer} is to join the cluster"),
         Command::Configure(new) => format!("the settings change: {new}"),
-        Command::WriteEvery { every_us: 0 } => "the regular client stops writing".into(),
-        Command::WriteEvery { every_us } => {
+        Command::WriteEvery { every_us: 0, .. } => "the regular client stops writing".into(),
+        Command::WriteEvery { every_us, .. } => {
             format!("the regular client writes a key every {}", Millis(*every_us))
         }
     }

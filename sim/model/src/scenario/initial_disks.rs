@@ -17,6 +17,8 @@ use crate::scenario::{HOUR_US, Quantity, STORES_MAX, ScenarioError, in_range};
 const RECORDS_MAX: usize = 100_000;
 const KEY_BYTES_MAX: usize = 1 << 10;
 const VALUE_BYTES_MAX: usize = 1 << 20;
+/// Maximum number of corrupt records that are listed for a disk. One is enough to stop its peer.
+pub const CORRUPT_MAX: usize = 64;
 /// Maximum size of all disks together. A shared file is smaller than this limit.
 const BYTES_MAX: usize = 4 << 20;
 /// The latest start time: a century. The limit keeps sums of times from overflowing.
@@ -50,6 +52,34 @@ pub struct DiskContents {
     pub raft: Records,
     /// The engine with the state machine.
     pub kv: Records,
+    /// What is wrong with the disk. `raft` and `kv` hold the records that a repair would leave.
+    #[serde(default, skip_serializing_if = "DiskDamage::is_none")]
+    pub damage: DiskDamage,
+}
+
+/// What faults have done to a disk. Unlike the faults themselves, it outlasts a power cut.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct DiskDamage {
+    /// If the last write is torn: how many of its records reached the disk, and how many it had.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub torn: Option<(u64, u64)>,
+    /// The corrupt records, numbered as in [`DiskFault::Corrupt`](super::DiskFault::Corrupt).
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "bounded::list::<_, _, CORRUPT_MAX>")]
+    pub corrupt: Vec<u64>,
+    /// The records contradict those of the other peers, and no repair can restore them.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub inconsistent: bool,
+    /// The disk was wiped or rolled back, or it lies about its syncs.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub untrusted: bool,
+}
+
+impl DiskDamage {
+    pub fn is_none(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// The records of an engine in the order of their keys. In JSON they are a list in which keys and
@@ -91,8 +121,8 @@ impl InitialDisks {
 }
 
 impl DiskContents {
-    pub fn of(engines: &Engines) -> Self {
-        Self { raft: Records::of(&engines.raft), kv: Records::of(&engines.kv) }
+    pub fn of(engines: &Engines, damage: DiskDamage) -> Self {
+        Self { raft: Records::of(&engines.raft), kv: Records::of(&engines.kv), damage }
     }
 
     pub fn engines(&self) -> Engines {

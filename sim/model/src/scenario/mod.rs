@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 use self::values::VALUE_BYTES_MAX;
 use crate::input::bounded;
 
-pub use self::command::{CLIENTS_MAX, Command};
+pub use self::command::{CLIENTS_MAX, Command, REGULAR_KEYS};
 pub use self::command_sentence::sentence;
 pub use self::condition::{DiskState, LinkState, MachineState};
 pub use self::error::{ScenarioError, in_range};
@@ -37,7 +37,7 @@ pub use self::faults::{
     ClientFault, ClockFault, CrashPoint, DiskFault, FlightFault, LinkFault, Links, Millis,
     ProcessFault,
 };
-pub use self::initial_disks::{DiskContents, InitialDisks, Records};
+pub use self::initial_disks::{CORRUPT_MAX, DiskContents, DiskDamage, InitialDisks, Records};
 pub use self::message_filter::{
     ActiveFilter, ActiveFilters, FilterAction, MessageFilter, MessageKind,
 };
@@ -578,6 +578,10 @@ impl Span {
     }
 }
 
+fn validate_key(key: &str) -> Result<(), ScenarioError> {
+    in_range(Quantity::KeyLength, key.len() as u64, 1, KEY_BYTES_MAX as u64)
+}
+
 impl Op {
     /// The number of operations of a batch; none for any other operation.
     pub fn batch_size(&self) -> Option<usize> {
@@ -608,8 +612,7 @@ impl Op {
         let known = |store: u64| {
             if (1..=stores).contains(&store) { Ok(()) } else { Err(ScenarioError::NoPeer(store)) }
         };
-        let key =
-            |key: &str| in_range(Quantity::KeyLength, key.len() as u64, 1, KEY_BYTES_MAX as u64);
+        let key = validate_key;
         let value = |value: &str| {
             in_range(Quantity::ValueLength, value.len() as u64, 0, VALUE_BYTES_MAX as u64)
         };

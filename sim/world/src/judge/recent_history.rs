@@ -264,7 +264,13 @@ mod tests {
         world.run_until(2_000_000);
         ask(&mut world, put("k", "kept"), None, 900);
         let disks = world.nodes().map(|(id, node)| (id, node.disk().clone())).collect();
-        let resume = Resume { now_us: world.now_us(), epoch: 1, last_request: 1, disks };
+        let resume = Resume {
+            now_us: world.now_us(),
+            epoch: 1,
+            last_request: 1,
+            disks,
+            ..Resume::default()
+        };
         let mut world = World::resume(&Scenario::new(1), resume).unwrap();
         world.run_until(world.now_us() + 2_000_000);
         ask(&mut world, get("k"), None, 500);

@@ -75,14 +75,20 @@ pub fn judge_run(scenario: &Scenario) -> Result<RunVerdict, ScenarioError> {
     })
 }
 
-/// Returns true if a command makes a disk lose durable data. Raft promises nothing after that.
-pub fn loses_durable_data<'a>(mut commands: impl Iterator<Item = &'a TimedCommand>) -> bool {
-    commands.any(|timed| match timed.command {
-        Command::Disk { fault, .. } => {
-            !fault.is_survivable() || matches!(fault, DiskFault::Corrupt { .. })
-        }
-        _ => false,
-    })
+/// Returns true if a disk has lost durable data before `scenario` starts, or if a command makes it
+/// lose some. Raft promises nothing after that.
+pub fn loses_durable_data<'a>(
+    scenario: &Scenario,
+    mut commands: impl Iterator<Item = &'a TimedCommand>,
+) -> bool {
+    let mut damage = scenario.start.iter().flat_map(|start| &start.disks).map(|disk| &disk.damage);
+    damage.any(|it| it.untrusted || it.inconsistent || !it.corrupt.is_empty())
+        || commands.any(|timed| match timed.command {
+            Command::Disk { fault, .. } => {
+                !fault.is_survivable() || matches!(fault, DiskFault::Corrupt { .. })
+            }
+            _ => false,
+        })
 }
 
 /// Adds a heal at `now_us`, so that the judge can check that the cluster recovers. Does nothing if
@@ -92,7 +98,7 @@ pub fn with_final_heal(mut scenario: Scenario, now_us: u64) -> Scenario {
     let last = scenario.commands.last();
     let healed = last.is_some_and(|last| last.command == Command::HealAll);
     let over = last.is_none_or(|last| last.at_us <= now_us);
-    if over && !healed && !loses_durable_data(scenario.commands.iter()) {
+    if over && !healed && !loses_durable_data(&scenario, scenario.commands.iter()) {
         scenario.commands.push(TimedCommand { at_us: now_us, command: Command::HealAll });
     }
     scenario
@@ -113,7 +119,7 @@ mod tests {
         let verdict = judge_run(&with_final_heal(scenario.clone(), 3_000_000)).unwrap();
         assert!(verdict.healed && verdict.finding.is_none() && verdict.virtual_ms > 3_000);
         scenario.commands.push(TimedCommand { at_us: 10, command: wipe });
-        assert!(loses_durable_data(scenario.commands.iter()));
+        assert!(loses_durable_data(&scenario, scenario.commands.iter()));
         assert!(!judge_run(&with_final_heal(scenario, 3_000_000)).unwrap().healed);
     }
 

@@ -14,7 +14,7 @@
 //! workloads.start(WorkloadSettings::default(), timeline.world().now_us());
 //! while let Some(next_us) = workloads.next_us() {
 //!     timeline.run_until(next_us, || true);
-//!     workloads.send_due_requests(&mut timeline);
+//!     workloads.send_due_requests(&mut timeline, &str::to_owned);
 //! }
 //! assert!(timeline.scenario().commands.len() > 50);
 //! # Ok::<(), raft_model::scenario::ScenarioError>(())
@@ -36,6 +36,9 @@ const POLL_US: u64 = 5_000;
 const KEYS: u64 = 3;
 const CONTENDED: &str = "x";
 const COUNTER: &str = "counter";
+
+/// Returns the key that a workload may use in place of its usual one.
+pub type FreeKey<'a> = &'a dyn Fn(&str) -> String;
 
 /// The operations that the clients of a workload send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -147,7 +150,11 @@ impl Workload {
         self.clients.iter().map(|client| client.next_us).min().unwrap_or(u64::MAX)
     }
 
-    fn send_due_requests(&mut self, timeline: &mut Timeline) -> Result<(), TimelineError> {
+    fn send_due_requests(
+        &mut self,
+        timeline: &mut Timeline,
+        key: FreeKey<'_>,
+    ) -> Result<(), TimelineError> {
         let now_us = timeline.world().now_us();
         let every_us = self.settings.every_ms * 1_000;
         self.left_us = self.left_us.saturating_sub(now_us.saturating_sub(self.seen_us));
@@ -162,7 +169,7 @@ impl Workload {
                 client.next_us = now_us + POLL_US;
                 continue;
             }
-            let op = client.op(self.settings.kind);
+            let op = client.op(self.settings.kind, key);
             timeline.apply(Command::Request { client: client.number, op, to: None })?;
             client.last_request = Some(timeline.world().last_request());
             (client.sent, self.sent) = (client.sent + 1, self.sent + 1);
@@ -195,23 +202,23 @@ impl Client {
         true
     }
 
-    fn op(&self, kind: WorkloadKind) -> Op {
-        let shared = || format!("k{}", (self.number + self.sent) % KEYS + 1);
+    fn op(&self, kind: WorkloadKind, key: FreeKey<'_>) -> Op {
+        let shared = || key(&format!("k{}", (self.number + self.sent) % KEYS + 1));
         // Each value is unique, so that a reader knows whose write it sees.
         let value = || format!("{}-{}", self.number, self.sent + 1);
         match kind {
             WorkloadKind::Readers => Op::Get { key: shared() },
             WorkloadKind::Writers => Op::Put { key: shared(), value: value() },
             WorkloadKind::Conflict if self.number.is_multiple_of(2) => {
-                Op::Get { key: CONTENDED.into() }
+                Op::Get { key: key(CONTENDED) }
             }
-            WorkloadKind::Conflict => Op::Put { key: CONTENDED.into(), value: value() },
+            WorkloadKind::Conflict => Op::Put { key: key(CONTENDED), value: value() },
             WorkloadKind::Counter => match &self.counter {
-                None => Op::Get { key: COUNTER.into() },
+                None => Op::Get { key: key(COUNTER) },
                 Some(held) => {
                     let count = held.as_ref().and_then(|held| held.parse().ok()).unwrap_or(0_u64);
                     let new = Some(count.saturating_add(1).to_string());
-                    Op::Cas { key: COUNTER.into(), expected: held.clone(), new }
+                    Op::Cas { key: key(COUNTER), expected: held.clone(), new }
                 }
             },
         }
@@ -250,11 +257,12 @@ impl Workloads {
 
     /// Sends the requests that are due. Stops all workloads if the simulation accepts no more
     /// commands.
-    pub fn send_due_requests(&mut self, timeline: &mut Timeline) {
+    pub fn send_due_requests(&mut self, timeline: &mut Timeline, key: FreeKey<'_>) {
         if self.0.is_empty() || !timeline.is_at_head() {
             return;
         }
-        let sent = self.0.iter_mut().try_for_each(|workload| workload.send_due_requests(timeline));
+        let sent =
+            self.0.iter_mut().try_for_each(|workload| workload.send_due_requests(timeline, key));
         self.0.retain(|workload| sent.is_ok() && !workload.is_over());
     }
 }

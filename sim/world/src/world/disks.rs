@@ -15,19 +15,15 @@ impl World {
     /// Makes a write durable, tells the checkers, and adds it to the journal.
     fn make_durable(&mut self, id: u64, batches: &mut Batches) {
         self.observe_durable(id, batches);
+        let Some(node) = self.nodes.get_mut(id) else { return };
+        if node.disk.is_torn() {
+            // Only a buggy driver writes after a torn write, whose half then stays for good.
+            return self.change_disk(id, |disk| disk.write_from(batches));
+        }
         if let Some(journal) = &mut self.journal {
             journal.push((id, batches.clone()));
         }
-        if let Some(node) = self.nodes.get_mut(id) {
-            node.disk.write_from(batches);
-        }
-    }
-
-    /// Adds a change of a disk to the journal, for programs that keep a copy of the disks.
-    fn record_change(&mut self, id: u64, batches: Batches) {
-        if let Some(journal) = &mut self.journal {
-            journal.push((id, batches));
-        }
+        node.disk.write_from(batches);
     }
 
     /// Ends a sync, even if the peer is paused and cannot handle the result yet. Earlier unsynced
@@ -176,10 +172,8 @@ impl World {
     pub(super) fn tear_write(&mut self, id: u64, batches: &Batches) {
         self.flush(id);
         let last = self.rng.chance(500);
-        let Some(node) = self.nodes.get_mut(id) else { return };
-        let half = node.disk.write_half(batches, last);
+        self.change_disk(id, |disk| disk.write_half(batches, last));
         self.note(HappeningKind::Torn { peer: id });
-        self.record_change(id, half);
         self.crash(id);
     }
 
@@ -210,16 +204,15 @@ impl World {
         self.change_disk(id, |disk| disk.replace(engines));
     }
 
+    /// Changes a disk, and adds the change of its repaired records to the journal.
     fn change_disk(&mut self, id: u64, change: impl FnOnce(&mut Disk)) {
         let Some(node) = self.nodes.get_mut(id) else { return };
-        if self.journal.is_none() {
-            return change(&mut node.disk);
-        }
-        let before = node.disk.durable().clone();
+        let Some(journal) = &mut self.journal else { return change(&mut node.disk) };
+        let before = node.disk.repaired().into_owned();
         change(&mut node.disk);
-        let batches = difference(&before, node.disk.durable());
+        let batches = difference(&before, &node.disk.repaired());
         if !batches.is_empty() {
-            self.record_change(id, batches);
+            journal.push((id, batches));
         }
     }
 }

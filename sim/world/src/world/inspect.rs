@@ -275,7 +275,7 @@ impl World {
         self.journal.get_or_insert_default();
     }
 
-    /// The durable writes since the last call, in order.
+    /// The durable writes since the last call, in order. They add up to [`Node::repaired_disk`].
     pub fn take_durable(&mut self) -> Vec<(u64, Batches)> {
         self.journal.as_mut().map(std::mem::take).unwrap_or_default()
     }

@@ -28,6 +28,7 @@
 //! | `latest_happenings.rs` | the bounded list of recent happenings |
 //! | `inspect.rs`, `next_event.rs`, `observer.rs` | what tools can see, and the digest |
 //! | `checkpoint.rs`, `moment.rs`, `initial_disks.rs` | copies, positions and disks of a run |
+//! | `unmarked_damage.rs` | finds the bad disks of a cluster that an earlier release has saved |
 
 mod breakpoint;
 mod buggy_driver;
@@ -61,6 +62,7 @@ mod requests;
 mod spare_work;
 #[cfg(test)]
 mod tampering_tests;
+mod unmarked_damage;
 mod variant;
 
 use std::collections::BTreeMap;
@@ -74,8 +76,8 @@ use raft_model::digest::Digest;
 use raft_model::invariants::{Checker, Violation};
 use raft_model::network::Network;
 use raft_model::scenario::{
-    ActiveFilters, COMMANDS_MAX, Command, LONG_BYTES_MAX, LinkFault, Links, Quantity, Scenario,
-    ScenarioError, TimedCommand, WorldRng, in_range, long_bytes, mix,
+    ActiveFilters, COMMANDS_MAX, Command, DiskDamage, LONG_BYTES_MAX, LinkFault, Links, Quantity,
+    Scenario, ScenarioError, TimedCommand, WorldRng, in_range, long_bytes, mix,
 };
 use raft_model::sorting;
 
@@ -166,6 +168,8 @@ pub struct Resume {
     /// The disk of each peer. A peer whose disk is missing stays down until its disk is wiped,
     /// because it may have sent votes or acknowledgements that it no longer remembers.
     pub disks: BTreeMap<u64, Engines>,
+    /// What is wrong with the disks. `disks` holds the records that a repair would leave.
+    pub damage: BTreeMap<u64, DiskDamage>,
 }
 
 impl World {
@@ -215,7 +219,11 @@ impl World {
         let disk = |id| Self::fresh_disk(scenario, id).map(|disk| (id, disk));
         let disks = scenario.store_ids().map(disk).collect::<Result<Vec<_>, _>>()?;
         let resume = Resume { disks: sorting::inserted(disks), ..Resume::default() };
-        Self::start(scenario, resume, variant)
+        let mut world = Self::with_machines_off(scenario, resume, variant);
+        for id in scenario.store_ids() {
+            world.start_peer(id).map_err(|reason| ScenarioError::Start { peer: id, reason })?;
+        }
+        Ok(world)
     }
 
     /// Refuses a scenario that cannot be run, or would never end.
@@ -250,38 +258,23 @@ impl World {
     /// scenario, so that it still describes the whole run.
     ///
     /// # Errors
-    /// Returns an error if the scenario cannot be run, or if a peer cannot start from its disk.
+    /// Returns an error if the scenario cannot be run.
     pub fn resume(scenario: &Scenario, resume: Resume) -> Result<Self, ScenarioError> {
         Self::validate_scenario(scenario)?;
         let start = resume.initial_disks(scenario.stores());
         start.validate_numbers()?;
         let scenario = Scenario { start: Some(Box::new(start)), ..scenario.clone() };
-        Self::start(&scenario, resume, ClusterVariant::of(&scenario)?)
+        Ok(Self::start_from(&scenario, resume, ClusterVariant::of(&scenario)?))
     }
 
-    fn start(
-        scenario: &Scenario,
-        resume: Resume,
-        variant: ClusterVariant,
-    ) -> Result<Self, ScenarioError> {
-        let missing: Vec<u64> =
-            scenario.store_ids().filter(|id| !resume.disks.contains_key(id)).collect();
+    /// Starts the cluster from the disks of an earlier run. A peer that cannot start from its disk
+    /// stays down, and the other peers run.
+    fn start_from(scenario: &Scenario, mut resume: Resume, variant: ClusterVariant) -> Self {
+        let damage = std::mem::take(&mut resume.damage);
         let mut world = Self::with_machines_off(scenario, resume, variant);
-        for id in scenario.store_ids() {
-            if missing.contains(&id) {
-                // A replay starts this store from an empty disk, so the live run must do the same.
-                world.restart(id);
-                continue;
-            }
-            world.start_peer(id).map_err(|reason| ScenarioError::Start { peer: id, reason })?;
+        for (id, damage) in &damage {
+            world.restore_damage(*id, damage);
         }
-        Ok(world)
-    }
-
-    /// Starts the cluster from the disks that the scenario contains. Unlike `start`, this cannot
-    /// fail: a peer that cannot start from its disk stays down, and the other peers run.
-    fn start_from(scenario: &Scenario, resume: Resume, variant: ClusterVariant) -> Self {
-        let mut world = Self::with_machines_off(scenario, resume, variant);
         for id in scenario.store_ids() {
             world.restart(id);
         }
@@ -541,7 +534,7 @@ impl World {
             }
             Command::AddPeer { peer } => self.add_peer(peer),
             Command::Configure(new) => self.configure(new),
-            Command::WriteEvery { every_us } => self.set_regular_client(every_us),
+            Command::WriteEvery { every_us, keys } => self.set_regular_client(every_us, keys),
         }
     }
 }

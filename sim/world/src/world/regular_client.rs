@@ -2,7 +2,7 @@
 //!
 //! The client's writes are not commands, so a scenario does not grow during a long run.
 
-use raft_model::scenario::{CLIENTS_MAX, Command, Op, TimedCommand, mix};
+use raft_model::scenario::{CLIENTS_MAX, Command, Op, REGULAR_KEYS, TimedCommand, mix};
 
 use super::{ScheduledEvent, World};
 use crate::world::client::Request;
@@ -10,7 +10,6 @@ use crate::world::events::HappeningKind;
 
 /// The number of this client. Commands use only lower client numbers.
 const REGULAR_CLIENT: u64 = CLIENTS_MAX;
-const KEYS: [&str; 3] = ["x", "y", "z"];
 
 impl Request {
     /// Returns true if the request comes from the
@@ -31,6 +30,8 @@ impl Request {
 pub(super) struct RegularClient {
     /// The pause after a write. 0 if the client does not write.
     every_us: u64,
+    /// Empty for [`REGULAR_KEYS`].
+    keys: Vec<String>,
     /// The id of the write request that the client waits for.
     pending: Option<u64>,
     written: u64,
@@ -51,14 +52,15 @@ impl World {
     /// command that does the same, so that a replay repeats the run.
     pub(crate) fn silence_regular_client(&mut self) {
         if self.regular_client.every_us > 0 {
-            let command = Command::WriteEvery { every_us: 0 };
+            let command = Command::write_every(0);
             self.scenario.commands.push(TimedCommand { at_us: self.now_us, command });
         }
         self.start_regular_client(0);
     }
 
-    /// As [`start_regular_client`](Self::start_regular_client), and notes a happening.
-    pub(super) fn set_regular_client(&mut self, every_us: u64) {
+    /// As [`start_regular_client`](Self::start_regular_client), for a command.
+    pub(super) fn set_regular_client(&mut self, every_us: u64, keys: Vec<String>) {
+        self.regular_client.keys = keys;
         self.note(HappeningKind::WritesSet { every_us });
         self.start_regular_client(every_us);
     }
@@ -66,6 +68,11 @@ impl World {
     /// Returns the pause between two writes of the regular client, or 0 if the client is off.
     pub fn writes_every_us(&self) -> u64 {
         self.regular_client.every_us
+    }
+
+    /// The keys that a command has named for the regular client.
+    pub fn named_regular_keys(&self) -> &[String] {
+        &self.regular_client.keys
     }
 
     fn wait_for_next_write(&mut self) {
@@ -82,7 +89,7 @@ impl World {
             return;
         }
         self.regular_client.written += 1;
-        let op = write(self.scenario.seed, self.regular_client.written);
+        let op = self.regular_client.write(self.scenario.seed);
         // Compute the id in advance: `invoke` may create a second request, which opens a session.
         self.regular_client.pending = Some(self.clients.last_id() + 1);
         self.invoke(REGULAR_CLIENT, op, None);
@@ -96,9 +103,13 @@ impl World {
     }
 }
 
-/// Creates write number `count`. Keys have one letter and values one digit, so that an entry fits
-/// its cell on the page. Two consecutive values always differ.
-fn write(seed: u64, count: u64) -> Op {
-    let key = usize::try_from(mix(seed, count) % 3).unwrap_or_default();
-    Op::Put { key: KEYS[key].into(), value: (count * 7 % 10).to_string() }
+impl RegularClient {
+    /// Creates the latest write. Values have one digit, so that an entry fits its cell on the page.
+    /// Two consecutive values always differ.
+    fn write(&self, seed: u64) -> Op {
+        let count = if self.keys.is_empty() { REGULAR_KEYS.len() } else { self.keys.len() };
+        let at = usize::try_from(mix(seed, self.written) % count as u64).unwrap_or_default();
+        let key = self.keys.get(at).map_or_else(|| REGULAR_KEYS[at].into(), String::clone);
+        Op::Put { key, value: (self.written * 7 % 10).to_string() }
+    }
 }

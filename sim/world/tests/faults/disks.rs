@@ -145,7 +145,7 @@ fn the_journal_contains_every_change_of_a_faulty_disk() {
             disks.get_mut(&id).unwrap().write(&batches);
         }
         for (id, node) in world.nodes() {
-            assert_eq!(&disks[&id], node.disk(), "n{id}");
+            assert_eq!(disks[&id], *node.repaired_disk(), "n{id}");
         }
     };
     set(&mut world, other, DiskFault::KeepImage);

@@ -2,15 +2,13 @@
 // reference.
 
 import { button, element, icon, prose } from "./dom.js";
+import { download } from "./download.js";
 import { allDrafts, isCopyOfLink } from "./drafts.js";
 import { say } from "./language.js";
 import { reference } from "./reference.js";
 
 /** @import { Draft } from "./drafts.js" */
 /** @import { Workspace } from "./workspace.js" */
-
-/** How long a browser may take to read a download, while it asks where to save it. */
-const SAVE_MS = 60_000;
 
 /** @param {Workspace} workspace */
 export function codeHead(workspace) {
@@ -37,12 +35,13 @@ export function codeHead(workspace) {
 }
 
 /** @param {Workspace} workspace */
-function status({ saving, moment, shown }) {
-  if (saving === "refused" || saving === "deleted") return element("small.unsaved", {}, say("not saved", "未保存"));
+function status({ saving, onDisk, moment, shown }) {
+  if (onDisk === "refused" || saving === "deleted") return element("small.unsaved", {}, say("not saved", "未保存"));
   if (shown && moment?.steps.length) {
     return element("small", {}, say(`marked: peer ${moment.peer}`, `标记：节点 ${moment.peer}`));
   }
-  return element("small", {}, saving === "saved" ? say("saved in this browser", "已保存在此浏览器") : "");
+  if (onDisk === "saving") return element("small", {}, say("saving…", "正在保存…"));
+  return element("small", {}, onDisk === "saved" ? say("saved in this browser", "已保存在此浏览器") : "");
 }
 
 /** @param {Workspace} workspace */
@@ -92,13 +91,6 @@ function describe({ name, stage, usedMs }) {
   return say(`${name}, stage ${stage}, ${when}`, `${name}，第 ${stage} 阶段，${when}`);
 }
 
-/** @param {Draft} draft */
-function download({ name, code }) {
-  const href = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
-  element("a", { href, download: name }).click();
-  setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
-}
-
 /** @param {Workspace} workspace */
 function chooseFile(workspace) {
   const input = document.createElement("input");
@@ -134,10 +126,10 @@ export function codeNotices(workspace) {
         say("This draft was deleted in another tab.", "此草稿已在另一个标签页中被删除。"),
         button("soft", () => workspace.keepDraft(), say("Save it again", "重新保存")),
       ),
-    workspace.saving === "refused" &&
+    workspace.onDisk === "refused" &&
       box(
         "stopped",
-        say("The browser does not save your code. It is lost when this tab closes.", "浏览器没有保存你的代码。关闭此标签页后它将丢失。"),
+        say("The browser does not save your code. It may be lost when this tab closes.", "浏览器没有保存你的代码。关闭此标签页后它可能丢失。"),
         button("soft", () => download(draft), say("Save as a file", "保存为文件")),
       ),
     workspace.asksToDelete &&

@@ -4,6 +4,8 @@
 // Several tabs may show one draft. Each remembers the record that it has seen last, and takes in what
 // the others have changed since then before it writes.
 
+/** @import { Page } from "./types.js" */
+
 const PREFIX = "raft-playground-code ";
 /** The version of a stored draft. */
 const VERSION = 1;
@@ -101,10 +103,11 @@ export function allDrafts() {
  * Takes in what other tabs have stored since this one has looked. The stage stays that of this tab.
  * If both have changed the code, the stored code wins, and `displaced` is that of this tab.
  *
+ * @param {Page} page
  * @param {Draft} draft
  * @returns {{ isDeleted?: boolean, displaced?: string }}
  */
-export function takeStored(draft) {
+export function takeStored(page, draft) {
   const key = PREFIX + draft.id;
   let text = draft.seen;
   try {
@@ -129,7 +132,7 @@ export function takeStored(draft) {
   draft.seen = text;
   if (stored.code === seen?.code) return {};
   if (recentEdits().some(({ id, before }) => id === draft.id && before === stored.code)) {
-    keep(draft);
+    keep(page, draft);
     return {};
   }
   const displaced = isEdited && draft.code !== stored.code ? draft.code : undefined;
@@ -138,20 +141,25 @@ export function takeStored(draft) {
   return { displaced };
 }
 
+/** @type {(page: Page, draft: Draft) => ReturnType<Page["durability"]>} */
+export const durability = (page, { id }) => page.durability(PREFIX + id);
+
 /** @param {Draft} draft */
 export const isRefused = ({ id }) => refused.has(id);
 
 /**
  * Returns false if the browser refuses. Call `takeStored` first.
  *
+ * @param {Page} page
  * @param {Draft} draft
  */
-export function keep(draft) {
+export function keep(page, draft) {
   draft.usedMs = Date.now();
   const { id, name, code, stage, usedMs, passed } = draft;
   const text = JSON.stringify({ version: VERSION, name, code, stage, usedMs, passed });
   try {
     localStorage.setItem(PREFIX + id, text);
+    page.copyToDisk(PREFIX + id);
     draft.seen = text;
     refused.delete(id);
   } catch {
@@ -166,11 +174,12 @@ function warnOfLoss(event) {
   if (refused.size > 0) event.preventDefault();
 }
 
-/** @param {Draft} draft */
-export function remove({ id }) {
+/** @type {(page: Page, draft: Draft) => void} */
+export function remove(page, { id }) {
   refused.delete(id);
   try {
     localStorage.removeItem(PREFIX + id);
+    page.copyToDisk(PREFIX + id);
   } catch {
     // Nothing was stored.
   }

@@ -11,7 +11,11 @@
  * @property {() => void} closePanels Closes the open tool, and clears the selection.
  * @property {(en: string, zh: string, restore: () => void) => void} offerUndo Says what went, in the
  *   page's notice with Undo.
- * @property {() => void} askToKeepStorage Tells the page that the user has saved something of their own.
+ * @property {(saveFile: () => void) => void} askToKeepStorage Tells the page that the user has saved
+ *   something of their own, which `saveFile` downloads.
+ * @property {(key: string) => void} copyToDisk Copies a changed key of localStorage to IndexedDB. The
+ *   window gets the event `raft-work-copied` when that has ended.
+ * @property {(key: string) => "saved" | "saving" | "refused"} durability How far the last copy has come.
  */
 
 /**

@@ -4,7 +4,8 @@ import { CheckQueue } from "./check-queue.js";
 import { Checks, isRandom, verdictOf } from "./checks.js";
 import { CodeView } from "./code-view.js";
 import { forgetState, keepForReload, openState, ownDraft, restoreAfterReload, untouchedDraft } from "./draft-states.js";
-import { allDrafts, draftOfLink, edit, fingerprint, isCopyOfLink, isRefused, keep, newDraft, newId, remove, takeStored } from "./drafts.js";
+import { download } from "./download.js";
+import { allDrafts, draftOfLink, durability, edit, fingerprint, isCopyOfLink, isRefused, keep, newDraft, newId, remove, takeStored } from "./drafts.js";
 import { Jobs } from "./jobs.js";
 import { said, say } from "./language.js";
 import { CODE_BYTES_MAX, address, addressOf, linkTo, textOf, unpack } from "./link.js";
@@ -95,6 +96,7 @@ export class Workspace {
     addEventListener("hashchange", () => this.#follow(address()), options);
     // A tab that the browser has frozen may have missed `storage`.
     for (const event of ["storage", "focus", "pageshow"]) addEventListener(event, () => this.#followTabs(), options);
+    addEventListener("raft-work-copied", () => this.#changed(), options);
     addEventListener("pagehide", Workspace.#beforeReload);
   }
 
@@ -106,6 +108,11 @@ export class Workspace {
   /** True if each change to the draft is written to the browser. */
   get isStored() {
     return this.saving === "saved" || this.saving === "refused";
+  }
+
+  /** As `saving`, but "saved" only once the draft would survive a crash of the browser. */
+  get onDisk() {
+    return this.saving === "saved" ? durability(this.page, this.draft) : this.saving;
   }
 
   get stage() {
@@ -240,7 +247,7 @@ export class Workspace {
   keepDraft() {
     this.#takeStored();
     this.#save();
-    if (this.saving === "saved") this.page.askToKeepStorage();
+    if (this.saving === "saved") this.page.askToKeepStorage(() => download(this.draft));
     this.#changed();
   }
 
@@ -251,7 +258,7 @@ export class Workspace {
   }
 
   #save() {
-    this.saving = keep(this.draft) ? "saved" : "refused";
+    this.saving = keep(this.page, this.draft) ? "saved" : "refused";
     if (this.linked !== undefined) {
       this.linked = undefined;
       this.#writeAddress();
@@ -264,7 +271,7 @@ export class Workspace {
     const copy = { ...this.draft };
     Object.assign(this.draft, { id: newId(), seen: null });
     this.#save();
-    if (this.saving === "saved") remove(copy);
+    if (this.saving === "saved") remove(this.page, copy);
     this.#writeAddress();
     this.#changed();
   }
@@ -273,7 +280,7 @@ export class Workspace {
     this.#followTabs();
     // The question was about code that another tab has changed since.
     if (!this.asksToDelete) return;
-    remove(this.draft);
+    remove(this.page, this.draft);
     forgetState(this.draft);
     this.openOwnDraft();
   }
@@ -298,7 +305,7 @@ export class Workspace {
   #takeStored() {
     const { draft } = this;
     const { code, seen } = draft;
-    const { isDeleted, displaced } = takeStored(draft);
+    const { isDeleted, displaced } = takeStored(this.page, draft);
     if (isDeleted) Object.assign(this, { saving: "deleted", asksToDelete: false });
     else if (draft.seen !== null) this.saving = isRefused(draft) ? "refused" : "saved";
     if (draft.code !== code) Object.assign(this, { mistake: undefined, asksToDelete: false });
@@ -587,7 +594,7 @@ export class Workspace {
  */
 function offerBack(page, draft) {
   const restore = () => {
-    keep(draft);
+    keep(page, draft);
     openState(draft);
     openWorkspace?.openDraft(draft);
   };

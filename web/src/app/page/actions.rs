@@ -104,6 +104,7 @@ impl App {
                     session.rescue(cluster).await;
                 });
             }
+            NoticeAction::SaveWork => return session.save_last_work(),
             NoticeAction::TryAgain => return session.retry_loading(notice),
             NoticeAction::Update => return release::take_update(),
             NoticeAction::Reload => return window::reload(),
@@ -266,6 +267,12 @@ impl App {
             // Pause, because the saved file names the shown moment. Pausing a recording cannot
             // fail.
             let _ = session.act(SessionAction::SetRunning(false));
+        }
+        if dialog == Some(Dialog::Share)
+            && crate::dialogs::shares_draft(session, &self.view_settings())
+        {
+            // A capture ends, so that it is in the lesson.
+            session.current_draft();
         }
         self.dialog = dialog;
     }

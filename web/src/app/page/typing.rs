@@ -12,7 +12,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{App, listen};
+use super::App;
 use crate::platform::{typing, window};
 use crate::session::Session;
 use crate::ui::Tool;
@@ -35,14 +35,14 @@ pub(super) fn watch_attention() -> Rc<Cell<Typing>> {
     let clicked = move |event: Event| {
         state.set(if has_target(&event, "#tool, #tool *") { Typing::InTool } else { Typing::Off });
     };
-    listen("pointerdown", Callback::from(clicked));
+    window::listen("pointerdown", Callback::from(clicked));
     let state = Rc::clone(&typing);
     let focused = move |event: Event| {
         if has_target(&event, "input, textarea, [contenteditable]") && state.get() != Typing::Off {
             state.set(Typing::InTool);
         }
     };
-    listen("focusin", Callback::from(focused));
+    window::listen("focusin", Callback::from(focused));
     typing
 }
 
@@ -58,7 +58,7 @@ pub(super) fn listen_for_keys(on_key: Callback<KeyboardEvent>) {
             spawn_local(async { run_yew_queue() });
         }
     };
-    listen("keydown", Callback::from(pressed));
+    window::listen("keydown", Callback::from(pressed));
 }
 
 /// The first poll does all the work. Two awaited flushes would wake each other for ever.

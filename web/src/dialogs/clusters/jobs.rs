@@ -42,11 +42,9 @@ pub(super) async fn work(session: &Rc<Session>, job: Job, lang: Lang) -> Option<
             session.open_cluster(id, OpenOptions::default()).await;
             return None;
         }
-        Job::SaveRun(name) => match clusters.create(&name, unix_time_ms()).await {
-            Ok(saved) => {
-                let opening = OpenOptions { keep_run: true, ..OpenOptions::default() };
-                session.open_cluster(saved.id, opening).await;
-                session.ask_to_keep_storage();
+        Job::SaveRun(name) => match session.save_run(name).await {
+            Ok(cluster) => {
+                session.ask_to_keep_cluster(cluster);
                 return None;
             }
             Err(error) => Err(error),

@@ -131,7 +131,8 @@ fn present_run(state: &DialogState) -> Html {
             <div class="saved-clusters new">{ name_form(Job::SaveRun(name), lang.save_run_as_cluster(), state) }</div>
         };
     }
-    if state.dialog.run != PresentRun::InMemory {
+    // A recording has no disks.
+    if state.dialog.run != PresentRun::InMemory || state.dialog.panel.session.shows_recording() {
         return Html::default();
     }
     let terms = state.dialog.panel.session.read(|simulation| history::terms(simulation.world()));
@@ -143,16 +144,12 @@ fn present_run(state: &DialogState) -> Html {
                 <button class="soft" onclick={state.asks(Some(Prompt::SaveRun), String::new())}>
                     { lang.keep_run() }
                 </button>
-                if state.dialog.panel.session.shows_recording() {
-                    <span />
-                } else {
-                    <button
-                        class="quiet only-icon" onclick={state.does(Job::ExportRun)} title={lang.export_cluster()}
-                        aria-label={format!("{}: {}", lang.export_cluster(), lang.this_run())}
-                    >
-                        { icon(Icon::Share) }
-                    </button>
-                }
+                <button
+                    class="quiet only-icon" onclick={state.does(Job::ExportRun)} title={lang.export_cluster()}
+                    aria-label={format!("{}: {}", lang.export_cluster(), lang.this_run())}
+                >
+                    { icon(Icon::Share) }
+                </button>
             </div>
         </div>
     }

@@ -19,7 +19,7 @@ fn draft_of(settings: Settings) -> Draft {
 fn commands(old: &Settings, new: &Settings) -> Vec<Command> {
     let (change, every_us) = (NewSettings::between(old, new), new.write_every_us);
     let configure = (change != NewSettings::default()).then(|| Command::Configure(change.into()));
-    let write = (every_us != old.write_every_us).then_some(Command::WriteEvery { every_us });
+    let write = (every_us != old.write_every_us).then_some(Command::write_every(every_us));
     configure.into_iter().chain(write).collect()
 }
 

@@ -9,6 +9,7 @@ use serde::Deserialize;
 use web_sys::{Blob, Element};
 
 use crate::i18n::{InWords, Lang};
+use crate::lessons::draft::LessonDraft;
 use crate::platform::animation_frame;
 use crate::platform::files::{self, ReadError};
 use crate::session::is_cluster_file;
@@ -61,7 +62,7 @@ pub(super) async fn trace(
 pub(super) enum Unopened {
     /// The file could not be read.
     Unread(ReadError),
-    /// The file is a recording or a cluster, so the dialog passes it to the session and shows no
+    /// The file is a recording, a cluster or a draft, so the dialog passes it to the session and shows no
     /// error.
     ForSession,
     /// The file has an unknown format.
@@ -103,7 +104,7 @@ pub(super) async fn opened(
     lang: Lang,
     should_continue: impl AsyncFn() -> bool,
 ) -> Result<Option<Opened>, Unopened> {
-    if log_import::is_recording(text) {
+    if log_import::is_recording(text) || LessonDraft::unfinished_in(text).is_some() {
         return Err(Unopened::ForSession);
     }
     let mut lines = text.lines();

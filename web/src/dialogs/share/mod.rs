@@ -1,6 +1,7 @@
 //! The Share dialog. It exports the current run as a link, a file, a report or a test, and opens
 //! files from other users.
 
+mod draft;
 mod files;
 mod logs;
 mod puzzle;
@@ -13,6 +14,7 @@ use raft_world::sharing::{SharedRun, report as export};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
+pub(super) use self::draft::ShareDraft;
 use self::files::{Unopened, frame_yielder, opened, text_of, trace};
 pub(super) use self::logs::ShareLogs;
 use self::logs::picture;

@@ -464,7 +464,7 @@ fn the_empty_append_after_a_restart_names_the_heartbeat_reply() {
     world.apply(Command::Crash { peer }).unwrap();
     world.run_until(2_000_000);
     // A new entry would reach the follower before a heartbeat does.
-    world.apply(Command::WriteEvery { every_us: 0 }).unwrap();
+    world.apply(Command::write_every(0)).unwrap();
     world.run_until(2_850_000);
     world.apply(Command::Restart { peer }).unwrap();
     let restarted = world.happened();

@@ -1,13 +1,16 @@
-//! Keeps the draft in localStorage, so that it survives a reload.
+//! Keeps the draft in the browser, or in a file, also while it is no valid lesson.
 
 use raft_model::input::json::from_json;
 use raft_world::sharing::SharedRun;
 
 use super::LessonDraft;
-use crate::platform::kept::KeptWork;
+use crate::platform::files;
+use crate::storage::KeptWork;
 
 /// The key in localStorage. The value is the JSON of a lesson's file, which need not be valid yet.
 const DRAFT: &str = "raft-playground-draft";
+/// The view setting that opens a file in the editor, although it is no valid lesson.
+const UNFINISHED: &str = "unfinished";
 
 impl LessonDraft {
     pub(crate) fn storage() -> KeptWork {
@@ -18,7 +21,27 @@ impl LessonDraft {
         Self::from_json(storage.text()?)
     }
 
-    /// None if the draft is past a limit of the format, and could not be read back.
+    /// Saves the lesson as a file. An unfinished one opens only in the editor.
+    pub(crate) fn save_as_file(&self) {
+        let name = format!("raft-lesson-{}.json", self.run.scenario.seed);
+        files::save(&name, "application/json", &self.to_file());
+    }
+
+    pub(in crate::lessons) fn to_file(&self) -> String {
+        let mut shared = self.shared();
+        shared.to_file().unwrap_or_else(|_| {
+            shared.view.insert(UNFINISHED.into(), "1".into());
+            shared.to_json()
+        })
+    }
+
+    /// Reads the file of an unfinished lesson.
+    pub(crate) fn unfinished_in(file: &str) -> Option<Self> {
+        let mut draft = Self::from_json(file)?;
+        draft.run.view.remove(UNFINISHED).map(|_| draft)
+    }
+
+    /// None if one of its runs is past the limits of a scenario, and could not be read back.
     pub(crate) fn to_json(&self) -> Option<String> {
         Some(self.shared().to_json()).filter(|json| Self::from_json(json).is_some())
     }

@@ -24,6 +24,7 @@ use raft_world::sharing::lesson::{Check, Highlight, Lesson as LessonContent, Ste
 
 use super::inside::InsideSteps;
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};
+use crate::i18n::Lang;
 use crate::model::first_run::first_run;
 use crate::model::simulation::Simulation;
 
@@ -47,8 +48,7 @@ pub(crate) struct LessonDraft {
     shown: usize,
     capture: Option<Capture>,
     /// The run and the moment at which the editor has left the picture. `add_step` compares them with
-    /// the present ones, to see whether the author has changed the run. None once the picture shows
-    /// something else, such as the user's own run or a preview.
+    /// the present ones, to see whether the author has changed the run. None after a reload.
     seen: Option<(Scenario, Moment)>,
 }
 
@@ -91,6 +91,18 @@ impl LessonDraft {
         let mut shared = SharedRun { scene: Some(self.content.clone()), ..self.run.clone() };
         self.inside.write_to(&mut shared.view);
         shared
+    }
+
+    /// Why the draft is not a valid lesson. An empty field is named by its label and its step.
+    pub(crate) fn refusal(&self, lang: Lang) -> Option<String> {
+        let (at, label) = match self.missing_text() {
+            Some(LessonText::Step(at)) => return Some(lang.step_without_text(at + 1)),
+            Some(LessonText::Reveal(at)) => (at, lang.reveal_text().into()),
+            Some(LessonText::Question(at)) => (at, lang.question_text().into()),
+            Some(LessonText::Answer(at, answer)) => (at, lang.answer_text(answer + 1)),
+            _ => return self.shared().validate().err().map(|error| lang.reason(&error)),
+        };
+        Some(lang.empty_field_of_step(&label, at + 1))
     }
 
     pub(crate) fn inside(&self) -> &InsideSteps {
@@ -149,25 +161,39 @@ impl LessonDraft {
         }
     }
 
-    /// Adds a step at the end. Normally the step continues from the previous step. If the user has
-    /// changed the shown run or moment, the step begins at that run and moment.
-    pub(crate) fn add_step(&mut self, simulation: &Simulation, highlight: Option<Highlight>) {
+    /// Adds a step at the end. It begins with the picture if the author has changed that, and else
+    /// continues from the previous step. Returns true if it begins with the picture.
+    pub(crate) fn add_step(
+        &mut self,
+        simulation: &Simulation,
+        highlight: Option<Highlight>,
+    ) -> bool {
         self.content.steps.push(new_step(highlight));
         self.shown = self.content.steps.len() - 1;
-        let now = place(&run_so_far(simulation));
-        if self.seen.is_some() && self.seen != now {
+        let takes_picture =
+            self.may_take(simulation) && self.seen != place(&run_so_far(simulation));
+        if takes_picture {
             self.begin_here(self.shown, simulation);
         }
+        takes_picture
+    }
+
+    /// Returns false if a lesson would give away the user's keys or a puzzle's bug with this run, and
+    /// for a recording, which cannot be played on.
+    fn may_take(&self, simulation: &Simulation) -> bool {
+        let shown = simulation.world().scenario().at_start();
+        let start = &simulation.world().scenario().start;
+        let mut runs = (0..self.content.steps.len()).map(|at| self.run_of(at));
+        let is_of_lesson = runs.any(|run| run.at_start() == shown && run.start == *start);
+        !simulation.is_puzzle()
+            && !simulation.is_recording()
+            && (is_of_lesson || !simulation.holds_user_keys())
     }
 
     /// Remembers the run and moment that the picture shows, so that `add_step` does not treat them
     /// as a change by the user.
     pub(crate) fn note_picture(&mut self, simulation: &Simulation) {
         self.seen = place(&run_so_far(simulation));
-    }
-
-    pub(crate) fn forget_picture(&mut self) {
-        self.seen = None;
     }
 
     /// Makes step `at` begin at the run and moment that the picture shows.

@@ -136,6 +136,17 @@ impl<'a> Replicas<'a> {
         }
     }
 
+    /// The keys of the newest replica, and those that an entry in any log may still write.
+    pub(crate) fn possible_keys(&self) -> Vec<Bytes> {
+        let mut keys: Vec<_> = self.newest.keys().map(Bytes::copy_from_slice).collect();
+        let unapplied = |it: &Replica<'a>| entries(it.node, self.newest.log.applied + 1, u64::MAX);
+        for entry in self.all.iter().flat_map(unapplied) {
+            let command = command_of(&entry);
+            keys.extend(command.requests.iter().filter_map(named_write).map(|it| it.0.clone()));
+        }
+        keys
+    }
+
     /// The peers whose logs have this entry.
     pub(crate) fn logs_with(&self, entry: EntryId) -> Vec<u64> {
         self.all.iter().filter(|it| it.has_entry(entry)).map(|it| it.id).collect()

@@ -2,7 +2,11 @@
 //!
 //! Faults do not count, and neither do the writes of a link, a lesson or a workload.
 
+use std::collections::BTreeMap;
+
 use raft_model::scenario::Command;
+use raft_world::sharing::SharedRun;
+use raft_world::timeline::Branch;
 
 use super::Simulation;
 
@@ -45,14 +49,45 @@ impl Simulation {
 
     /// Counts the user's writes that exist only in memory, on all branches.
     pub(crate) fn unsaved_writes(&self) -> usize {
+        self.unsaved().count()
+    }
+
+    fn unsaved(&self) -> impl Iterator<Item = OwnWrite> {
         let is_saved = |write: OwnWrite| match self.saved {
             true => self.is_in_branch(write, self.kept_branch),
             false => write.was_saved,
         };
-        self.own_writes
-            .iter()
-            .filter(|it| self.branch(it.branch).is_some() && !is_saved(**it))
-            .count()
+        let writes = self.own_writes.iter().copied();
+        writes.filter(move |it| self.branch(it.branch).is_some() && !is_saved(*it))
+    }
+
+    /// The branches that together hold all unsaved writes, each as a shared run with the number of
+    /// its writes. The first is the shown branch, also if it has none.
+    pub(crate) fn unsaved_branches(&self) -> Vec<(SharedRun, usize)> {
+        let shown = self.timeline.branch().id();
+        let others = self.timeline.branches().iter().rev().map(Branch::id);
+        let (mut left, mut runs) = (self.unsaved().collect::<Vec<_>>(), Vec::new());
+        for id in std::iter::once(shown).chain(others) {
+            let writes = left.extract_if(.., |write| self.is_in_branch(*write, id)).count();
+            if runs.is_empty() {
+                runs.push((self.shared(BTreeMap::new()), writes));
+            } else if writes > 0 {
+                let mut timeline = self.timeline.clone();
+                // The id is that of a branch.
+                let _ = timeline.switch(id);
+                let (scenario, moment) = (timeline.scenario(), Some(timeline.head()));
+                let mut run = SharedRun { moment, ..SharedRun::from(scenario) };
+                run.sign(timeline.world());
+                runs.push((run, writes));
+            }
+        }
+        runs
+    }
+
+    /// Notes that so many commands of the scenario are writes of the user from before a reload.
+    pub(crate) fn inherit_writes(&mut self, count: usize) {
+        let write = OwnWrite { branch: self.kept_branch, event: 0, request: 0, was_saved: false };
+        self.own_writes.extend(std::iter::repeat_n(write, count));
     }
 
     /// Returns true if the write is part of the history of the branch `id`.
@@ -89,6 +124,20 @@ mod tests {
         let get = Command::request(Op::Get { key: "k".into() });
         simulation.apply_own(&[Command::Heal, get]).unwrap();
         assert_eq!(simulation.unsaved_writes(), 0);
+    }
+
+    #[test]
+    fn each_unsaved_write_is_in_one_of_the_unsaved_branches() {
+        let mut simulation = run();
+        put(&mut simulation);
+        let between = simulation.timeline.moment();
+        (0..2).for_each(|_| put(&mut simulation));
+        let digest = simulation.world().digest();
+        simulation.timeline.go_to(between);
+        put(&mut simulation);
+        let [(shown, 2), (other, 2)] = &simulation.unsaved_branches()[..] else { panic!() };
+        assert_eq!(shown.play().unwrap().digest(), simulation.world().digest());
+        assert_eq!(other.play().unwrap().digest(), digest);
     }
 
     #[test]

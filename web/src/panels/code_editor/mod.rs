@@ -21,6 +21,7 @@ use crate::platform::deferred_code::DeferredCode;
 use crate::platform::js_values::set;
 use crate::platform::site;
 use crate::session::{OwnRun, Session};
+use crate::storage::work_mirror::{self, Durability};
 use crate::ui::{PanelProps, UiAction};
 
 #[component]
@@ -101,8 +102,22 @@ async fn load(host: &NodeRef, panel: &PanelProps) -> Result<Option<Function>, Js
     let offer_undo = Closure::<dyn Fn(String, String, Function)>::new(offer_undo);
     set(&page, "offerUndo", &offer_undo.into_js_value());
     let session = Rc::clone(&panel.session);
-    let ask_to_keep_storage = Closure::<dyn Fn()>::new(move || session.ask_to_keep_storage());
+    let ask_to_keep_storage = Closure::<dyn Fn(Function)>::new(move |save_file: Function| {
+        session.ask_to_keep_storage(move |_| _ = save_file.call0(&JsValue::NULL));
+    });
     set(&page, "askToKeepStorage", &ask_to_keep_storage.into_js_value());
+    let copy = Closure::<dyn Fn(String)>::new(|key: String| work_mirror::copy(&key));
+    set(&page, "copyToDisk", &copy.into_js_value());
+    let durability = |key: String| match work_mirror::durability(&key) {
+        Durability::Saved => JsValue::from_str("saved"),
+        Durability::Saving => JsValue::from_str("saving"),
+        Durability::Refused => JsValue::from_str("refused"),
+    };
+    set(
+        &page,
+        "durability",
+        &Closure::<dyn Fn(String) -> JsValue>::new(durability).into_js_value(),
+    );
     set(&page, "checks", &format!("{STAGES:?}").into());
     set(&page, "host", &host.get().into());
     let loading = method(&js_sys::global(), "raftEditor")?.call0(&JsValue::NULL)?;

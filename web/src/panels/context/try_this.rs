@@ -1,7 +1,6 @@
 //! Suggests actions that the user can try, and lists what the last one has led to. While time
 //! is paused, both make room for the list of the next events.
 
-use raft_model::scenario::{Command, Op};
 use raft_world::World;
 use raft_world::timeline::random_faults::EVERY_US;
 use yew::prelude::*;
@@ -9,7 +8,7 @@ use yew::prelude::*;
 use super::outcomes::outcomes;
 use crate::lessons::{Lesson, progress};
 use crate::model::simulation::Simulation;
-use crate::model::suggestions::{Suggestion, next_write};
+use crate::model::suggestions::Suggestion;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Tool, UiAction, use_view};
 use crate::widgets::icon::Icon;
@@ -29,7 +28,7 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
             }
             let suggestions: Vec<_> =
                 offered.into_iter().map(|each| (term(world, &each), each)).collect();
-            (suggestions, simulation.is_in_the_past(), next_text(world))
+            (suggestions, simulation.is_in_the_past(), simulation.next_write_text())
         })
     });
     let (suggestions, is_past, write) = &*view;
@@ -51,14 +50,6 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
             </header>
             <div class="tries">{ for suggestions.iter().enumerate().map(|(at, (term, each))| card(at, each, (*term, write), panel)) }</div>
         </>
-    }
-}
-
-/// Returns the text of the write that "Write a key" would send.
-fn next_text(world: &World) -> String {
-    match next_write(world) {
-        Command::Request { op: Op::Put { key, value }, .. } => format!("{key}={value}"),
-        _ => String::new(),
     }
 }
 

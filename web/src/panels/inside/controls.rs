@@ -1,6 +1,6 @@
 //! The buttons that step through a `Ready`, and that crash and restart its peer.
 
-use raft_model::scenario::{Command, Op};
+use raft_model::scenario::Command;
 use raft_world::ready_loop::Phase;
 use yew::prelude::*;
 
@@ -55,11 +55,9 @@ fn does(actions: Vec<SessionAction>, panel: &PanelProps) -> Callback<MouseEvent>
 
 fn ask(view: &InsideView, panel: &PanelProps) -> Html {
     let write = panel.session.read(|now| next_write(now.world()));
-    let Command::Request { client, op: Op::Put { key, value }, .. } = write else {
-        return Html::default();
-    };
-    let label = panel.lang.inside_ask(&format!("{key}={value}"));
-    let write = Command::Request { client, op: Op::Put { key, value }, to: Some(view.peer) };
+    let Command::Request { client, op, .. } = write else { return Html::default() };
+    let label = panel.lang.inside_ask(&panel.session.read(Simulation::next_write_text));
+    let write = Command::Request { client, op, to: Some(view.peer) };
     html! {
         if view.is_up {
             <button class="link" onclick={panel.does::<MouseEvent>(UiAction::commands(&[write]))}>{ label }</button>
@@ -80,7 +78,8 @@ fn steps(peer: u64, panel: &PanelProps) -> Html {
             through(vec![go(PhaseMove::ToNextSave)], lang.inside_step_through_next())
         }
         Control::StepThroughWrite => {
-            let write = SessionAction::Command(panel.session.read(|now| next_write(now.world())));
+            let write =
+                SessionAction::Gesture(vec![panel.session.read(|now| next_write(now.world()))]);
             through(vec![write, go(PhaseMove::ToNextSave)], lang.inside_step_through_write())
         }
         Control::Back => html! {

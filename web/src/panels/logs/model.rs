@@ -326,7 +326,7 @@ mod tests {
         let mut scenario = Scenario::new(1);
         scenario.settings.log_gc_entries = 3;
         let mut world = World::new(&scenario).unwrap();
-        world.apply(Command::WriteEvery { every_us: 300_000 }).unwrap();
+        world.apply(Command::write_every(300_000)).unwrap();
         world.run_until(5_000_000);
         let view = LogView::of(&world, None, COLUMNS);
         let lane = &view.lanes[0];

@@ -7,7 +7,6 @@ use yew::prelude::*;
 
 use super::keys_model::{KeyLine, present_value, text};
 use crate::i18n::{Lang, capital};
-use crate::model::entry_text::shortened;
 use crate::model::fitted_text::columns_of;
 use crate::model::replicas::{Holders, Lag};
 use crate::model::simulation::Simulation;
@@ -64,25 +63,19 @@ pub(super) fn open_key(line: &KeyLine, on_edit: Callback<MouseEvent>, panel: &Pa
     }
 }
 
-/// The Undo is a `cas`, so that it replaces no value that was written meanwhile.
 fn deletes(key: String, panel: &PanelProps) -> Callback<MouseEvent> {
     let (session, on) = (panel.session.clone(), panel.on.clone());
     deferred_callback(move |_| {
-        let request = |op| UiAction::Act(SessionAction::Command(Command::request(op)));
         // In the past, the saved run keeps the key.
         let loses = |now: &Simulation| !now.is_in_the_past() && now.world().violation().is_none();
         let value = session.read(|now| present_value(now.world(), &key).filter(|_| loses(now)));
         if let Some(value) =
             value.filter(|_| session.simulates_plain_run() && !session.is_observing())
         {
-            let put_back = Op::Cas { key: key.clone(), expected: None, new: Some(text(&value)) };
-            let (name, on) = (shortened(&key, 2 * KEY_ROOM), on.clone());
-            session.offer_undo_in_run(
-                move |lang| lang.key_was_deleted(&name),
-                move |_| on.emit(request(put_back)),
-            );
+            session.offer_key(key.clone(), text(&value));
         }
-        on.emit(request(Op::Delete { key: key.clone() }));
+        let delete = Command::request(Op::Delete { key: key.clone() });
+        on.emit(UiAction::Act(SessionAction::Command(delete)));
     })
 }
 

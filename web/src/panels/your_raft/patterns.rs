@@ -10,8 +10,7 @@ use yew::prelude::*;
 use super::{YourRaftContext, area_of, button, manual_link, text_area};
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
-use crate::platform::files;
-use crate::session::{RecordingAction, Session};
+use crate::session::{RecordingAction, Session, save_patterns};
 use crate::ui::UiAction;
 
 /// The preview is updated after each key press, so its size is limited. These are the limits for
@@ -108,9 +107,7 @@ impl YourRaftContext<'_> {
         let (pasted, typed) = self.inputs(has_log);
         let paste = text_area(lang.paste_log(), lang.paste_log(), String::new(), pasted);
         let editor = text_area(lang.patterns_label(), SAMPLE_PATTERNS, patterns.clone(), typed);
-        let save = Callback::from(move |_| {
-            files::save_bytes("raft.patterns", patterns.as_bytes());
-        });
+        let save = Callback::from(move |_| save_patterns(&patterns));
         let can_open =
             preview.errors.is_empty() && (preview.understood > 0 || preview.tried == LINES_TRIED);
         let open = html! {

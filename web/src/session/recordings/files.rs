@@ -13,6 +13,7 @@ use web_sys::{Blob, File};
 use super::notice::{RecordingNotice, Refusal};
 use super::plain_log::{PlainLog, PlayedLog};
 use super::{EXAMPLE, Session};
+use crate::lessons::draft::LessonDraft;
 use crate::platform::files::{self, ReadError};
 use crate::platform::wait;
 use crate::session::{SessionAction, is_cluster_file, unix_time_ms};
@@ -70,6 +71,9 @@ impl Session {
                 // The Share dialog saved this file, so open it as a run. Ignore the result,
                 // because `from_file` has already checked the scenario.
                 let _ = self.act(SessionAction::Open(Box::new(shared)));
+            } else if let Some(draft) = LessonDraft::unfinished_in(&text) {
+                self.replace_draft(draft);
+                self.show_tool("editor");
             } else {
                 logs.push((name, text));
             }

@@ -25,6 +25,7 @@ use crate::platform::wait::TaskQueue;
 use crate::storage::StoredRecording;
 
 pub(crate) use self::notice::RecordingNotice;
+pub(crate) use self::plain_log::save_patterns;
 
 /// View settings of a URL: the id of a recording, and the moment as `events-microseconds`.
 const RECORDING: &str = "recording";

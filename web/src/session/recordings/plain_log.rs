@@ -8,7 +8,9 @@ use raft_recording::log_import::{LineMeaning, Patterns, is_proposal_comment, pro
 use super::Session;
 use super::files::{TextFile, borrowed};
 use crate::i18n::Lang;
-use crate::platform::kept::{ChangedElsewhere, KeptWork};
+use crate::platform::files;
+use crate::storage::work_mirror::Durability;
+use crate::storage::{ChangedElsewhere, KeptWork};
 
 /// The key of the patterns in localStorage.
 const PATTERNS: &str = "raft-playground-patterns";
@@ -61,11 +63,13 @@ impl Session {
 
     /// Returns true if the browser has refused to keep the user's patterns.
     pub(crate) fn are_patterns_refused(&self) -> bool {
-        !self.recordings.patterns.0.borrow().is_saved()
+        self.recordings.patterns.0.borrow().durability() == Durability::Refused
     }
 
     pub(crate) fn set_patterns(&self, patterns: String) {
-        self.ask_to_keep_storage();
+        self.ask_to_keep_storage(|session| {
+            save_patterns(&session.plain_log().patterns.unwrap_or_default())
+        });
         let changed = self.recordings.patterns.0.borrow_mut().write(Some(patterns.clone()));
         let mut log = self.recordings.log.borrow_mut();
         (log.patterns, log.is_proposal) = (Some(patterns), false);
@@ -150,4 +154,9 @@ fn with_comments(mut text: String, earlier: &str) -> String {
         }
     }
     text
+}
+
+/// Saves patterns as a file.
+pub(crate) fn save_patterns(patterns: &str) {
+    files::save_bytes("raft.patterns", patterns.as_bytes());
 }

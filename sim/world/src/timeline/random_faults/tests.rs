@@ -68,7 +68,7 @@ fn ten_minutes_of_faults_and_writes_end_with_equal_stores() {
     }
     assert_eq!(count(&timeline), 201);
     faults.stop(&mut timeline);
-    timeline.apply(Command::WriteEvery { every_us: 0 }).unwrap();
+    timeline.apply(Command::write_every(0)).unwrap();
     play(&mut faults, &mut timeline, 10 * SECOND);
     let world = timeline.world();
     assert!(is_healthy(world) && world.violation().is_none() && answered.len() > 400);

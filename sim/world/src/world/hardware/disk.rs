@@ -12,10 +12,13 @@
 //! checksums, and stops at the first difference. So the peer never serves a damaged record. A write
 //! has a checksum, too, which reveals a torn write.
 
+use std::borrow::Cow;
+use std::cell::LazyCell;
+
 use bytes::Bytes;
 use raft_kv::{Batches, Engines, Key, MemEngine, WriteBatch, key_layout};
 use raft_model::digest::fingerprint;
-use raft_model::scenario::{DiskFault, DiskState, Span, WorldRng};
+use raft_model::scenario::{CORRUPT_MAX, DiskDamage, DiskFault, DiskState, Span, WorldRng};
 use thiserror::Error;
 
 /// The reason why a disk cannot be written, or must not be read.
@@ -40,9 +43,9 @@ pub enum DiskError {
     )]
     Torn {
         /// The number of records on the disk.
-        there: usize,
+        there: u64,
         /// The number of records in the write.
-        of: usize,
+        of: u64,
     },
     /// A record differs from what was written.
     #[error(
@@ -57,6 +60,9 @@ pub enum DiskError {
         /// Its checksum when it was written.
         written: u64,
     },
+    /// See [`DiskDamage::inconsistent`].
+    #[error("the records on its disk contradict those of the other peers, so it must be wiped")]
+    Inconsistent,
 }
 
 /// Selects the Raft engine or the key-value engine of a disk.
@@ -79,8 +85,8 @@ struct Damage {
 /// A torn write: only some of its records are on the disk.
 #[derive(Clone, Debug)]
 struct Torn {
-    there: usize,
-    of: usize,
+    there: u64,
+    of: u64,
     /// The writes that restore the state before the torn write.
     undo: Batches,
 }
@@ -116,6 +122,7 @@ pub(crate) struct Disk {
     tears_next_write: bool,
     torn: Option<Torn>,
     damages: Vec<Damage>,
+    inconsistent: bool,
     image: Option<Engines>,
     /// True if the disk has lost data that it had reported as durable: it was wiped or rolled back,
     /// or it lied about its syncs. Raft does not claim to survive this.
@@ -147,6 +154,46 @@ impl Disk {
             .as_ref()
             .filter(|kept| kept.reported > 0)
             .map_or(&self.durable, |kept| &kept.durable)
+    }
+
+    /// The records after [`DiskFault::Mend`].
+    pub(crate) fn repaired(&self) -> Cow<'_, Engines> {
+        if self.torn.is_none() && self.damages.is_empty() {
+            return Cow::Borrowed(&self.durable);
+        }
+        let mut copy = self.clone();
+        copy.mend();
+        Cow::Owned(copy.durable)
+    }
+
+    /// What a power cut leaves of the faults, relative to the [`repaired`](Self::repaired) records.
+    pub(crate) fn lasting_damage(&self) -> DiskDamage {
+        let repaired = LazyCell::new(|| self.repaired());
+        let position = |Damage { side, key, .. }: &Damage| {
+            let mut numbered = (0..).zip(records(&repaired));
+            numbered.find(|(_, it)| (it.0, it.1) == (*side, key)).map(|(record, _)| record)
+        };
+        DiskDamage {
+            torn: self.torn.as_ref().map(|torn| (torn.there, torn.of)),
+            corrupt: self.damages.iter().filter_map(position).take(CORRUPT_MAX).collect(),
+            inconsistent: self.inconsistent,
+            untrusted: self.set_back || self.kept.is_some(),
+        }
+    }
+
+    /// Damages a disk that holds the [`repaired`](Self::repaired) records of another one.
+    pub(crate) fn restore(&mut self, damage: &DiskDamage) {
+        damage.corrupt.iter().for_each(|&record| self.damage(record));
+        self.torn = damage.torn.map(|(there, of)| Torn { there, of, undo: Batches::default() });
+        (self.inconsistent, self.set_back) = (damage.inconsistent, damage.untrusted);
+    }
+
+    pub(crate) fn is_torn(&self) -> bool {
+        self.torn.is_some()
+    }
+
+    fn is_damaged(&self, side: Side, key: &Key) -> bool {
+        self.damages.iter().any(|damage| (damage.side, &damage.key) == (side, key))
     }
 
     /// The unsynced writes, oldest first.
@@ -212,8 +259,8 @@ impl Disk {
     }
 
     /// Simulates a power failure during a write. Writes only the first half of the records, or the
-    /// second half if `last` is true. Returns the half that was written.
-    pub(crate) fn write_half(&mut self, batches: &Batches, last: bool) -> Batches {
+    /// second half if `last` is true.
+    pub(crate) fn write_half(&mut self, batches: &Batches, last: bool) {
         (self.tears_next_write, self.flush_planned) = (false, false);
         let raft = batches.raft.iter().map(|record| (Side::Raft, record));
         let kv = batches.kv.iter().map(|record| (Side::Kv, record));
@@ -229,12 +276,15 @@ impl Disk {
                 None => batch.delete(key.clone()),
             }
         }
-        let before = self.durable.clone();
-        self.write(half.clone());
+        let mut before = self.durable.clone();
+        // The half may overwrite a corrupt record, whose corruption the undo must not bring back.
+        for Damage { side, key, written, .. } in &self.damages {
+            before.write(&side.put(key.clone(), written.clone()));
+        }
+        self.write(half);
         let undo = difference(&self.durable, &before);
         // A write of a single record is written completely or not at all.
-        self.torn = (of > 1).then_some(Torn { there: of / 2, of, undo });
-        half
+        self.torn = (of > 1).then_some(Torn { there: of as u64 / 2, of: of as u64, undo });
     }
 
     pub(crate) fn write(&mut self, mut batches: Batches) {
@@ -303,7 +353,7 @@ impl Disk {
         self.durable = durable;
         self.damages.clear();
         self.torn = None;
-        self.set_back = true;
+        (self.inconsistent, self.set_back) = (false, true);
         if self.kept.take().is_some() {
             self.start_lying();
         }
@@ -353,16 +403,13 @@ impl Disk {
     /// Flips a bit of one record. `record` is its position among the records of both engines,
     /// modulo their number. A record that is already damaged does not change.
     fn damage(&mut self, record: u64) {
-        let records = || {
-            let raft = self.durable.raft.iter().map(|(key, value)| (Side::Raft, key, value));
-            raft.chain(self.durable.kv.iter().map(|(key, value)| (Side::Kv, key, value)))
-        };
-        let count = records().count() as u64;
+        let count = (self.durable.raft.len() + self.durable.kv.len()) as u64;
         let position = record.checked_rem(count).and_then(|at| usize::try_from(at).ok());
-        let Some((side, key, value)) = position.and_then(|at| records().nth(at)) else { return };
-        if self.damages.iter().any(|damage| (damage.side, &damage.key) == (side, key)) {
+        let found = position.and_then(|at| records(&self.durable).nth(at));
+        let Some((side, key, value)) = found.filter(|(side, key, _)| !self.is_damaged(*side, key))
+        else {
             return;
-        }
+        };
         let (key, value) = (key.clone(), value.clone());
         let mut bytes = value.to_vec();
         let middle = bytes.len() / 2;
@@ -386,6 +433,9 @@ impl Disk {
     /// # Errors
     /// Returns the first difference.
     pub(crate) fn verify(&self) -> Result<(), DiskError> {
+        if self.inconsistent {
+            return Err(DiskError::Inconsistent);
+        }
         if let &Some(Torn { there, of, .. }) = &self.torn {
             return Err(DiskError::Torn { there, of });
         }
@@ -430,6 +480,11 @@ impl Side {
             (Self::Kv, ..) => "the state of the region".into(),
         }
     }
+}
+
+fn records(engines: &Engines) -> impl Iterator<Item = (Side, &Key, &Bytes)> {
+    let raft = engines.raft.iter().map(|(key, value)| (Side::Raft, key, value));
+    raft.chain(engines.kv.iter().map(|(key, value)| (Side::Kv, key, value)))
 }
 
 /// Returns the writes that turn `old` into `new`.

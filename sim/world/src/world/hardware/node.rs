@@ -1,9 +1,11 @@
 //! One machine of the cluster: a disk that survives crashes, and a peer that may be down.
 
+use std::borrow::Cow;
+
 use raft_core::proto::metapb;
 use raft_core::{Event, Tracer};
 use raft_kv::{Batches, DriverWork, Engines, LogGc, Peer, PeerConfig, Store, StoreConfig};
-use raft_model::scenario::{CrashPoint, DiskState, Scenario, mix};
+use raft_model::scenario::{CrashPoint, DiskDamage, DiskState, Scenario, mix};
 
 use crate::world::hardware::disk::Disk;
 use crate::world::hardware::paused_input::PausedInput;
@@ -199,6 +201,16 @@ impl Node {
     /// The durable content of the disk.
     pub fn disk(&self) -> &Engines {
         self.disk.durable()
+    }
+
+    /// The content of the disk without its corruption and its torn write. A copy of the disk
+    /// consists of this and [`disk_damage`](Self::disk_damage).
+    pub fn repaired_disk(&self) -> Cow<'_, Engines> {
+        self.disk.repaired()
+    }
+
+    pub fn disk_damage(&self) -> DiskDamage {
+        self.disk.lasting_damage()
     }
 
     /// The faults of the disk, and the writes that wait for a sync.

@@ -6,9 +6,9 @@ use raft_world::sharing::{LinkError, SharedRun};
 use yew::prelude::*;
 
 use super::form::LessonForm;
-use crate::lessons::draft::LessonText;
-use crate::platform::{files, url};
+use crate::platform::url;
 use crate::session::SessionAction;
+use crate::storage::work_mirror::Durability;
 use crate::ui::UiAction;
 use crate::widgets::copy::copy;
 
@@ -23,11 +23,11 @@ pub(super) fn hand_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html 
     html! {
         <>
             { ways_on(form, status) }
-            if session.is_draft_saved() {
-                <p class="hint">{ lang.draft_kept() }</p>
-            } else {
-                <p class="problem" role="alert">{ lang.draft_not_kept() }</p>
-            }
+            { match session.draft_durability() {
+                Durability::Saved => html! { <p class="hint">{ lang.draft_kept() }</p> },
+                Durability::Saving => html! { <p class="hint">{ lang.draft_is_being_saved() }</p> },
+                Durability::Refused => html! { <p class="problem" role="alert">{ lang.draft_not_kept() }</p> },
+            } }
             <div class="acts">
                 <button class="soft" onclick={close}>{ lang.close_draft() }</button>
                 <button class="soft danger" onclick={throw}>{ lang.throw_draft() }</button>
@@ -38,8 +38,15 @@ pub(super) fn hand_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html 
 
 fn ways_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
     let lang = form.lang();
-    if let Some(why) = refusal(form) {
-        return html! { <p class="problem" role="status">{ lang.lesson_refused(&why) }</p> };
+    let session = Rc::clone(&form.panel.session);
+    if let Some(why) = form.draft.refusal(lang) {
+        let save = Callback::from(move |_: MouseEvent| session.save_draft_as_file());
+        return html! {
+            <>
+                <p class="problem" role="status">{ lang.lesson_refused(&why) }</p>
+                <div class="acts"><button class="soft" onclick={save}>{ lang.save_draft() }</button></div>
+            </>
+        };
     }
     let attempt = {
         let on = form.panel.on.clone();
@@ -57,10 +64,9 @@ fn ways_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
         Ok(())
     });
     let save = with_lesson(form, status, move |shared, status| {
-        let name = format!("raft-lesson-{}.json", shared.scenario.seed);
         match shared.to_file() {
             Err(LinkError::TooLong { .. }) => status.set(lang.lesson_too_large().into()),
-            json => _ = files::save(&name, "application/json", &json?),
+            json => json.map(|_| session.save_draft_as_file())?,
         }
         Ok(())
     });
@@ -90,17 +96,4 @@ fn with_lesson(
             status.set(lang.reason(&error).into());
         }
     })
-}
-
-/// Why the draft is not a valid lesson. An empty field is named by its label and its step.
-fn refusal(form: &LessonForm) -> Option<String> {
-    let lang = form.lang();
-    let (at, label) = match form.draft.missing_text() {
-        Some(LessonText::Step(at)) => return Some(lang.step_without_text(at + 1)),
-        Some(LessonText::Reveal(at)) => (at, lang.reveal_text().into()),
-        Some(LessonText::Question(at)) => (at, lang.question_text().into()),
-        Some(LessonText::Answer(at, answer)) => (at, lang.answer_text(answer + 1)),
-        _ => return form.draft.shared().validate().err().map(|error| lang.reason(&error)),
-    };
-    Some(lang.empty_field_of_step(&label, at + 1))
 }

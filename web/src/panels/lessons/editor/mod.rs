@@ -29,8 +29,9 @@ use yew::prelude::*;
 use self::form::LessonForm;
 use crate::i18n::Lang;
 use crate::lessons::check_form::highlight;
-use crate::lessons::draft::{LessonDraft, LessonText};
-use crate::ui::PanelProps;
+use crate::lessons::draft::LessonText;
+use crate::session::{DraftAction, SessionAction};
+use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::segments::Segments;
 use crate::widgets::tool_frame::ToolFrame;
@@ -99,11 +100,17 @@ fn step_numbers(form: &LessonForm) -> Html {
         }
     };
     let add = {
-        let (session, selected) = (form.panel.session.clone(), form.panel.selected.clone());
-        form.edit(move |draft: &mut LessonDraft, _: MouseEvent| {
-            session.read(|simulation| {
-                draft.add_step(simulation, highlight(selected.as_ref(), simulation));
+        let PanelProps { session, selected, on, .. } = form.panel.clone();
+        Callback::from(move |_: MouseEvent| {
+            let mut shows_step = true;
+            session.edit_draft(|draft| {
+                shows_step =
+                    session.read(|now| draft.add_step(now, highlight(selected.as_ref(), now)));
             });
+            // The author must see the picture that readers get.
+            if !shows_step {
+                on.emit(UiAction::Act(SessionAction::Draft(DraftAction::ShowStep(steps))));
+            }
         })
     };
     html! {

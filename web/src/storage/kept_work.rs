@@ -1,0 +1,115 @@
+//! Work of the user in localStorage. Each tab holds a copy of it, and an old copy must not replace
+//! what another tab has stored since.
+
+use super::work_mirror::{self, Durability};
+use crate::platform::kept::Kept;
+
+/// One piece of the user's work in localStorage, as this tab knows it.
+#[derive(Debug)]
+pub(crate) struct KeptWork {
+    key: String,
+    /// The text that this tab has last read or written.
+    seen: Option<String>,
+    own_copy: OwnCopy,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum OwnCopy {
+    Read,
+    /// Taken over from a tab of 0.7.0 or earlier. Its further edits need no Undo: one for each key
+    /// would push out the Undo that holds this tab's work.
+    Unannounced,
+    Written,
+    Unsaved,
+}
+
+/// Another tab has changed the work. The caller takes [`KeptWork::text`] in place of its own copy.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ChangedElsewhere {
+    /// True if work of this tab is stored nowhere now, so the caller must offer it as an Undo.
+    pub(crate) needs_undo: bool,
+}
+
+impl KeptWork {
+    pub(crate) fn open(key: impl Into<String>) -> Self {
+        let key = key.into();
+        Self { seen: Kept::ForAllTabs.get(&key), key, own_copy: OwnCopy::Read }
+    }
+
+    pub(crate) fn text(&self) -> Option<&str> {
+        self.seen.as_deref()
+    }
+
+    /// Tells whether this tab's copy would survive a crash of the browser.
+    pub(crate) fn durability(&self) -> Durability {
+        match self.own_copy {
+            OwnCopy::Unsaved => Durability::Refused,
+            _ => work_mirror::durability(&self.key),
+        }
+    }
+
+    /// Call this if the browser has refused another part of the same work.
+    pub(crate) fn mark_unsaved(&mut self) {
+        self.own_copy = OwnCopy::Unsaved;
+    }
+
+    /// Reads the stored text again. Returns `None` if it is the one that this tab knows.
+    pub(crate) fn follow(&mut self) -> Option<ChangedElsewhere> {
+        let stored = Kept::ForAllTabs.get(&self.key);
+        if stored == self.seen {
+            return None;
+        }
+        let is_unannounced = stored.as_ref().is_some_and(|text| !self.was_announced(text));
+        let needs_undo = match self.own_copy {
+            OwnCopy::Read => is_unannounced && self.seen.is_some(),
+            OwnCopy::Unannounced => false,
+            OwnCopy::Written => is_unannounced || stored.is_none(),
+            OwnCopy::Unsaved => true,
+        };
+        self.own_copy = if is_unannounced { OwnCopy::Unannounced } else { OwnCopy::Read };
+        self.seen = stored;
+        Some(ChangedElsewhere { needs_undo })
+    }
+
+    /// Stores `text`, unless another tab has stored something else meanwhile. `None` stands for work
+    /// that could not be read back: the last text then stays.
+    pub(crate) fn write(&mut self, text: Option<String>) -> Option<ChangedElsewhere> {
+        if self.follow().is_some() && self.seen.is_some() && self.seen != text {
+            return Some(ChangedElsewhere { needs_undo: true });
+        }
+        let is_stored = |text: &String| self.text() == Some(text) || self.announce_and_set(text);
+        match text.filter(is_stored) {
+            Some(text) => (self.seen, self.own_copy) = (Some(text), OwnCopy::Written),
+            None => self.own_copy = OwnCopy::Unsaved,
+        }
+        None
+    }
+
+    /// A tab of 0.7.0 or earlier writes without reading first, and announces nothing. The replaced
+    /// text is named, too, because another tab may look between the two writes.
+    fn announce_and_set(&self, text: &str) -> bool {
+        let checksums = [self.text().unwrap_or_default(), text].map(checksum).join(" ");
+        Kept::ForAllTabs.set(&self.announcement_key(), &checksums);
+        work_mirror::set(&self.key, text)
+    }
+
+    fn was_announced(&self, text: &str) -> bool {
+        let checksums = Kept::ForAllTabs.get(&self.announcement_key()).unwrap_or_default();
+        checksums.split(' ').any(|it| it == checksum(text))
+    }
+
+    fn announcement_key(&self) -> String {
+        format!("checksums-of-{}", self.key)
+    }
+
+    /// Call [`follow`](Self::follow) first, so that the Undo holds what is removed.
+    pub(crate) fn remove(&mut self) {
+        Kept::ForAllTabs.remove(&self.key);
+        work_mirror::copy(&self.key);
+        (self.seen, self.own_copy) = (None, OwnCopy::Read);
+    }
+}
+
+fn checksum(text: &str) -> String {
+    crc32fast::hash(text.as_bytes()).to_string()
+}
