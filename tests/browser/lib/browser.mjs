@@ -30,6 +30,8 @@ const START_TIMEOUT_MS = 30_000;
 export async function launch(t, { profile, whole, ...contextOptions } = {}) {
   // What the page keeps for later visits is for the tests of that; they say `allow`.
   const { browser, context } = await start(profile, whole, { serviceWorkers: "block", ...contextOptions });
+  // Chromium refuses, and the notice about that is for the tests of it. This answer means "unknown".
+  await context.addInitScript(() => void (navigator.storage && (navigator.storage.persist = async () => undefined)));
   const errors = [];
   watch(context, errors);
   const close = async () => {

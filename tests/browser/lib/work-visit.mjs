@@ -11,6 +11,7 @@ import { test } from "node:test";
 import { launch } from "./browser.mjs";
 import { PATIENCE_MS } from "./cluster.mjs";
 import { codeBox } from "./code-editor.mjs";
+import { DISK_FAULTS, applyAll } from "./disk-faults.mjs";
 import { Ledger, markersIn, readStored } from "./ledger.mjs";
 import { QUIET } from "./page.mjs";
 import { Random } from "./random.mjs";
@@ -77,7 +78,7 @@ export class WorkVisit {
    * @param {number} seed
    */
   constructor(browser, url, seed) {
-    Object.assign(this, { browser, url, seed, random: new Random(seed) });
+    Object.assign(this, { browser, url, seed, random: new Random(seed), disks: new Random(seed * 7919) });
     // The first numbers of neighbouring seeds are alike.
     for (let skipped = 0; skipped < 3; skipped += 1) this.random.fraction();
   }
@@ -104,6 +105,7 @@ export class WorkVisit {
       await this.#assertNothingLost();
       assert.deepEqual(this.#exceptions, []);
     }
+    if (kinds.includes("cluster")) await this.#assertClusterOpens();
   }
 
   async close() {
@@ -248,7 +250,35 @@ export class WorkVisit {
       window.raft.step(500);
     });
     const marker = this.ledger.newMarker();
+    const [before, after] = await this.#diskFault();
+    await applyAll(this.tab.page, before);
     if ((await this.tab.put(marker)) && (await this.#isSaved())) await this.#expectStored(marker, "key");
+    await applyAll(this.tab.page, after);
+  }
+
+  /** In half of the cases, a fault of the first peer's disk. The other disks keep the markers. */
+  async #diskFault() {
+    const { peers, violation } = await this.tab.page.evaluate(() => window.raft.state());
+    if (peers.length < 3 || violation || this.disks.pick([true, false])) return [[], []];
+    const name = this.disks.pick(Object.keys(DISK_FAULTS));
+    this.#note(`(${name})`);
+    return DISK_FAULTS[name](1);
+  }
+
+  /** A marker in the database is lost, too, if its cluster does not start. */
+  async #assertClusterOpens() {
+    this.steps.push("a last reload");
+    await this.saveKey();
+    if (!(await this.#isSaved())) return;
+    const look = () => this.tab.page.evaluate(() => window.raft.state());
+    const before = await look();
+    await this.tab.load(this.url + QUERY);
+    assert.ok(await this.#openSavedCluster(), `the cluster does not open: ${(await look()).notices}`);
+    await this.tab.page.evaluate(() => window.raft.step(1500));
+    const { peers, violation } = await look();
+    assert.ok(before.violation || !violation, `the reload has made up a violation: ${violation}`);
+    const keysOf = (all) => JSON.stringify(all.map(({ keys }) => keys));
+    this.#assertHolds("the reloaded cluster", keysOf(peers), markersIn(keysOf(before.peers.slice(1))));
   }
 
   /** Starts a branch before the last saved key, and clicks something. */

@@ -1,13 +1,16 @@
 // A teacher's draft, a student's attempt and a reader's place survive other tabs, slips and reloads.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
-import { launch } from "../lib/browser.mjs";
+import { launch, temporaryProfile } from "../lib/browser.mjs";
 import { open, state, until } from "../lib/cluster.mjs";
+import { codeBox, write as writeCode } from "../lib/code-editor.mjs";
 import { markersIn } from "../lib/ledger.mjs";
-import { button, isAtStep, press } from "../lib/lessons.mjs";
+import { button, goToStep, isAtStep, press } from "../lib/lessons.mjs";
 import { QUIET, more, panel, selectPeer, tool, toolbar } from "../lib/page.mjs";
+import { drop } from "../lib/recordings.mjs";
 import { serve } from "../lib/server.mjs";
 
 const MEMORY = `?seed=42&paused=1&${QUIET}`;
@@ -340,4 +343,123 @@ test("the link of an open Share dialog has the writes that were sent meanwhile",
   await page.waitForFunction((before) => document.querySelector(".link-text").value !== before, before);
   assert.deepEqual(markersIn(await copied(page, button(page, "Copy link"))), ["mk1z"]);
   assert.deepEqual(browser.errors, []);
+});
+
+test("a draft and code that are called saved survive a killed browser", async (t) => {
+  const [profile, url] = [await temporaryProfile(t), await serve(t)];
+  let browser = await launch(t, { profile });
+  const [author, coder] = [await write(await open(browser, url, MEMORY)), await open(browser, url, "#write=1")];
+  for (let round = 1; round <= 5; round += 1) {
+    await field(author, "Title").fill(`Week ${round}`);
+    await writeCode(coder, `// version ${round}`);
+  }
+  await author.getByText("This browser keeps your draft.").waitFor();
+  await coder.getByText("saved in this browser").waitFor();
+  await browser.kill();
+  browser = await launch(t, { profile });
+  assert.equal(await field(await write(await open(browser, url, MEMORY)), "Title").inputValue(), "Week 5");
+  assert.equal(await codeBox(await open(browser, url, "#write=1")).innerText(), "// version 5");
+});
+
+test("a start takes the newer of the two copies of a draft, also if that is a deletion", async (t) => {
+  const { tab } = await start(t);
+  const page = await write(await tab());
+  const isKept = () => page.getByText("This browser keeps your draft.").waitFor();
+  const snapshot = () => page.evaluate(() => ({ ...localStorage }));
+  /** The title at the next start, if localStorage is as it was earlier. */
+  const titleAfter = async (earlier) => {
+    await page.evaluate((earlier) => (localStorage.clear(), Object.assign(localStorage, earlier), 0), earlier);
+    return (await draft(await tab()))?.scene.title;
+  };
+  await field(page, "Title").fill("Old");
+  const old = await snapshot();
+  await field(page, "Title").fill("New");
+  await isKept();
+  await page.bringToFront();
+  assert.equal(await titleAfter(old), "New");
+  // A tab of 0.8.0 writes only localStorage.
+  const now = await snapshot();
+  assert.equal(await titleAfter({ ...now, [DRAFT]: now[DRAFT].replace("New", "Newer") }), "Newer");
+  await page.bringToFront();
+  const copied = page.evaluate(() => new Promise((resolve) => addEventListener("raft-work-copied", () => resolve())));
+  await press(page, "Discard draft");
+  await copied;
+  assert.equal(await titleAfter(now), undefined);
+});
+
+test("work that is not on the disk is not called saved", async (t) => {
+  const { browser, tab } = await start(t);
+  await browser.context.addInitScript(() => {
+    IDBObjectStore.prototype.put = () => {
+      throw new DOMException("full", "QuotaExceededError");
+    };
+  });
+  const author = await write(await tab());
+  await author.getByRole("alert").getByText("cannot keep the draft").waitFor();
+  const coder = await tab("#write=1");
+  await writeCode(coder, "// mine");
+  await coder.getByText("not saved", { exact: true }).waitFor();
+});
+
+test("an invalid draft is kept, Share says why, and its file opens in the editor", async (t) => {
+  const { browser, tab } = await start(t);
+  const page = await write(await tab());
+  await field(page, "Title").fill("Week nine");
+  await page.getByText("Picture, bold words, chapter and source").click();
+  await page.getByLabel(/^Bold words/).fill(Array.from({ length: 13 }, (_, at) => `word${at}`).join(", "));
+  await field(page, "Text of step 1").fill("Later work");
+  await shows(await write(await tab()), "Later work");
+  await page.bringToFront();
+  await toolbar(page, "Share");
+  const dialog = page.getByRole("dialog");
+  await dialog.getByRole("alert").getByText("13").waitFor();
+  const [download] = await Promise.all([page.waitForEvent("download"), press(dialog, "Save draft as file")]);
+  const other = await (await start(t)).tab();
+  await drop(other, { "draft.json": await readFile(await download.path(), "utf8") });
+  await shows(other, "Later work");
+  assert.deepEqual(await draft(other), await draft(page));
+  assert.deepEqual(browser.errors, []);
+});
+
+test("readers see the picture of Add step, also after a reload and after trying the lesson out", async (t) => {
+  const { browser, tab } = await start(t);
+  const page = await write(await tab());
+  await field(page, "Title").fill("Week nine");
+  await field(page, "Text of step 1").fill("One");
+  const detours = [
+    async () => {},
+    () => page.waitForFunction(() => location.hash.length > 80).then(() => page.reload()),
+    async () => (await press(page, "Try it out"), await isAtStep(page, 1), page.keyboard.press("Escape")),
+  ];
+  const down = async (it) => (await state(it)).peers.filter(({ up }) => !up).map(({ id }) => id);
+  for (const [at, detour] of detours.entries()) {
+    await detour();
+    await field(page, "Title").waitFor();
+    await crash(page, at + 1);
+    await press(page, "Add step");
+    await field(page, `Text of step ${at + 2}`).fill("Next");
+    await toolbar(page, "Share");
+    const link = await page.getByRole("textbox", { name: "Link" }).inputValue();
+    await page.keyboard.press("Escape");
+    const reader = await (await start(t)).tab(link.slice(link.indexOf("#")));
+    await goToStep(reader, at + 2);
+    assert.ok((await down(reader)).includes(at + 1));
+    assert.deepEqual(await down(reader), await down(page));
+  }
+  assert.deepEqual(browser.errors, []);
+});
+
+test("a move in another student's result leaves their name on it", async (t) => {
+  const friend = await (await start(t)).tab(PUZZLE);
+  await solve(friend, "Kim");
+  await friend.evaluate(() => window.raft.undo());
+  await toolbar(friend, "Share");
+  const link = await friend.getByRole("textbox", { name: "Hand in my work so far" }).inputValue();
+  const { tab } = await start(t);
+  await (await tab()).evaluate(() => localStorage.setItem("raft-playground-name", "Ada"));
+  const page = await tab(link.slice(link.indexOf("#")));
+  await crash(page, 2);
+  await toolbar(page, "Share");
+  assert.equal(await nameField(page).inputValue(), "Kim");
+  assert.equal(await stored(page, "raft-playground-name"), "Ada");
 });
