@@ -15,6 +15,9 @@ use crate::sh;
 /// The commit of the latest release.
 const LATEST: &str = "47f1378e";
 
+/// The commit of 0.7.0, the last release whose log does not state the members.
+const WITHOUT_STATED_MEMBERS: &str = "54b4542f";
+
 /// A commit, a workload, and a count in which that commit is known to be worse than another.
 const REGRESSIONS: [(&str, &str, &str, &str); 7] = [
     ("3d41ff8c", "slow-disks", "writes applied", "e2751e5"),
@@ -87,18 +90,20 @@ pub(crate) fn server(project: &Project) -> Result<PathBuf> {
     Ok(program)
 }
 
-/// Builds the program with the working tree, the latest release and `commits`.
+/// Builds the program with the working tree, the releases from which clusters upgrade, and `commits`.
 fn build<'a>(project: &Project, commits: impl Iterator<Item = &'a str>) -> Result<PathBuf> {
     let suite = project.root.join("tests").join("releases");
     let mut package = Package::new(&suite);
     let tree = Source { package: "raft-core".to_owned(), folder: project.root.clone() };
     let tree = package.add_core("tree", &tree);
     let latest = package.add_core(LATEST, &extract(project, LATEST)?);
+    let earlier =
+        package.add_core(WITHOUT_STATED_MEMBERS, &extract(project, WITHOUT_STATED_MEMBERS)?);
     let mut others = Vec::new();
     for commit in BTreeSet::from_iter(commits) {
         others.push(package.add_core(commit, &extract(project, commit)?));
     }
-    let call = format!("raft_releases::main({tree}, {latest}, &[{}])", others.join(","));
+    let call = format!("raft_releases::main({tree}, {latest}, {earlier}, &[{}])", others.join(","));
     let main = format!("{}fn main() -> std::process::ExitCode {{ {call} }}\n", package.modules);
 
     let folder = project.target_dir().join("releases").join(PROGRAM);

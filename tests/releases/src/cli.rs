@@ -28,11 +28,14 @@ struct Options {
 }
 
 /// Compares `tree` with `latest`, or the cores among `others` that the options name in their place.
-pub fn main(tree: Core, latest: Core, others: &[Core]) -> ExitCode {
+/// Unless the options name a release, clusters also upgrade from `earlier`.
+pub fn main(tree: Core, latest: Core, earlier: Core, others: &[Core]) -> ExitCode {
     let Options { today, against, workload, start, seeds, trace } = Options::parse();
     let named = |name: Option<String>| others.iter().find(|it| Some(it.name) == name.as_deref());
+    let against = named(against).copied();
     let comparison = Comparison {
-        release: *named(against).unwrap_or(&latest),
+        release: against.unwrap_or(latest),
+        upgrades_from: against.map_or(vec![latest, earlier], |release| vec![release]),
         today: Core { name: "today", ..*named(today).unwrap_or(&tree) },
         seeds: start.into()..seeds.get().saturating_add(start.into()),
         trace,

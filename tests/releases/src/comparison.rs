@@ -11,6 +11,8 @@ use crate::workloads::Workload;
 pub(crate) struct Comparison {
     pub(crate) release: Core,
     pub(crate) today: Core,
+    /// The releases from which clusters upgrade.
+    pub(crate) upgrades_from: Vec<Core>,
     pub(crate) seeds: Range<u64>,
     pub(crate) trace: bool,
 }
@@ -28,9 +30,11 @@ impl Comparison {
         let row = |first, upgrade| self.row(workload, Setup { first, upgrade });
         let today = row(self.today, None);
         let mut findings = self.findings(workload, &today, &row(self.release, None));
-        // Restarts cost something by themselves, so the release gets the same ones.
-        let restarted = row(self.release, Some(self.release));
-        findings.extend(self.findings(workload, &row(self.release, Some(self.today)), &restarted));
+        for &release in &self.upgrades_from {
+            // Restarts cost something by themselves, so the release gets the same ones.
+            let restarted = row(release, Some(release));
+            findings.extend(self.findings(workload, &row(release, Some(self.today)), &restarted));
+        }
         findings
     }
 
@@ -40,7 +44,6 @@ impl Comparison {
         let name = format!("{}{}", setup.first.name, upgrade.unwrap_or_default());
         let runs = self.map_seeds(|&seed| {
             let plan = workload.plan(seed);
-            let plan = if setup.upgrade.is_some() { plan.by_the_manual() } else { plan };
             if self.trace {
                 println!("seed {seed} on {name}: {plan:?}");
             }

@@ -114,9 +114,10 @@ impl Plan {
             max_size_per_msg: 1 << rng.between(10, 20),
             ..Settings::default()
         };
+        let seed = rng.number();
         Self {
-            seed: rng.number(),
-            settings,
+            seed,
+            settings: Settings { names_index: seed.is_multiple_of(2), ..settings },
             load_ticks: 300,
             voters: if rng.chance(250) { rng.between(4, 5) } else { 3 },
             latency_ticks: (1, 1),
@@ -125,14 +126,6 @@ impl Plan {
             outage_ticks: rng.between(5, 60),
             ..Self::default()
         }
-    }
-
-    /// The same plan for a program that follows the release's manual, and so stores the index of
-    /// its members. Without it, a peer may refuse to replay the release's changes.
-    pub(crate) fn by_the_manual(mut self) -> Self {
-        self.settings.names_index = true;
-        self.settings.bare_storage = self.hangs_leader;
-        self
     }
 
     /// The tick at which the load and the faults end.
