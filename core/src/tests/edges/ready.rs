@@ -1,5 +1,5 @@
 use super::*;
-use crate::{DropReason, DroppedRead, PersistConfirmation, ReadState, Ready};
+use crate::{DropReason, DroppedRead, Error, PersistConfirmation, ReadState, Ready};
 
 /// `Ready`s with a few fields each, as an application may have left them.
 fn used_readies() -> [Ready; 7] {
@@ -92,5 +92,24 @@ fn the_next_ready_reuses_the_vectors_of_an_advanced_one_unless_they_are_unusuall
             [entries.capacity(), committed_entries.capacity(), messages.capacity()],
             [kept; 3]
         );
+    }
+}
+
+#[test]
+fn uncommitted_entries_of_earlier_terms_count_until_they_are_committed() {
+    let command = |data| data_entry(1, 0, data);
+    let entries = [stating(empty(), &[1, 2, 3]), command("123"), command("45"), command("678")];
+    for (commit, max, uncommitted) in [(0, 9, 8), (2, 6, 5), (0, 5, 5)] {
+        let mut node = peer(|it| (it.max_uncommitted_size, it.max_size_per_msg) = (max, 0));
+        node.step(append(0, &entries, commit)).unwrap();
+        work(&mut node);
+        lead(node.raft_mut());
+        work(&mut node);
+        let dropped = DropReason::UncommittedSize { proposed: 2, uncommitted, max };
+        for _ in 0..2 {
+            assert_eq!(node.propose("ab"), Err(Error::ProposalDropped(dropped)));
+        }
+        node.step(Message { term: 2, ..ack(2, 5) }).unwrap();
+        assert!(node.propose("ab").is_ok());
     }
 }
