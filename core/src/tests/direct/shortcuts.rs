@@ -112,7 +112,7 @@ impl Cluster {
 
     fn clocks(&self) -> Vec<(u64, u32, u32)> {
         let rafts = self.peers.iter().map(RawNode::raft);
-        rafts.map(|raft| (raft.ticks, raft.election_elapsed, raft.heartbeat_elapsed)).collect()
+        rafts.map(|raft| (raft.ticks, raft.election_elapsed, raft.heartbeat_elapsed())).collect()
     }
 }
 
