@@ -4,19 +4,24 @@
 //! A log may begin with changes that do not state the members, as those of version 0.7.0.
 
 use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
 
+use raft_core::ConfChangeError::NoVoters;
 use raft_core::confchange::{Changer, restore};
 use raft_core::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
+use raft_core::eraftpb::MessageType::{
+    MsgAppendResponse, MsgRequestPreVoteResponse, MsgRequestVoteResponse,
+};
 use raft_core::eraftpb::{
     ConfChangeV2, ConfState, Entry, HardState, Message, MessageType, Snapshot, SnapshotMetadata,
     StatedMembers,
 };
 use raft_core::prost::Message as _;
 use raft_core::{
-    Config, Error, MemStorage, ProgressTracker, RaftState, RawNode, Result, StateRole, Storage,
-    StorageError, conf_change_of,
+    Config, Error, MemStorage, Outcome, ProgressTracker, RaftState, RawNode, Result, StateRole,
+    Storage, StorageError, conf_change_of,
 };
-use raft_test_support::Rng;
+use raft_test_support::{Rng, all_members, persist};
 
 use super::cluster::{joint, leave_joint, simple};
 
@@ -26,10 +31,13 @@ struct Driver {
     has_snapshot: bool,
     /// Refuses the changes that its stored members contain.
     skips: bool,
+    /// Stores the index of a replayed change even over a higher one.
+    lowers_index: bool,
 }
 
 /// Has only the required methods, and says nothing.
-const BARE: Driver = Driver { names_index: false, has_snapshot: false, skips: false };
+const BARE: Driver =
+    Driver { names_index: false, has_snapshot: false, skips: false, lowers_index: false };
 
 #[derive(Clone)]
 struct Disk {
@@ -37,22 +45,33 @@ struct Disk {
     driver: Driver,
     /// A snapshot with the members that a replay has returned.
     from_replay: Option<Snapshot>,
+    /// The last result of a change, and its index.
+    latest: (u64, ConfState),
     entries_read: Cell<usize>,
 }
 
 impl Disk {
     fn store(&mut self, index: u64, members: ConfState) {
+        self.latest = (index, members.clone());
         if self.driver.names_index {
             self.log.set_members(index, members);
         } else {
             self.log.set_conf_state(members);
         }
     }
+
+    fn take_snapshot(&mut self, index: u64, members: ConfState) {
+        let metadata = Some(SnapshotMetadata { conf_state: Some(members), index, term: 1 });
+        self.from_replay = Some(Snapshot { metadata, ..Snapshot::default() });
+    }
 }
 
 impl Storage for Disk {
     fn initial_state(&self) -> Result<RaftState, StorageError> {
-        self.log.initial_state()
+        let state = self.log.initial_state()?;
+        let conf_state =
+            if self.driver.lowers_index { self.latest.1.clone() } else { state.conf_state };
+        Ok(RaftState { conf_state, ..state })
     }
 
     fn entries(&self, low: u64, high: u64, max_size: u64) -> Result<Vec<Entry>, StorageError> {
@@ -79,7 +98,7 @@ impl Storage for Disk {
     }
 
     fn members_index(&self) -> Option<u64> {
-        self.log.members_index()
+        if self.driver.lowers_index { Some(self.latest.0) } else { self.log.members_index() }
     }
 }
 
@@ -153,7 +172,8 @@ impl History {
     /// The disk of a peer that has stored its members up to `stored`.
     fn disk(&self, driver: Driver, stored: u64, commit: u64) -> Disk {
         let (log, entries_read) = (MemStorage::new(), Cell::new(0));
-        let mut disk = Disk { log, driver, from_replay: None, entries_read };
+        let mut disk =
+            Disk { log, driver, from_replay: None, latest: Default::default(), entries_read };
         disk.store(0, self.at(0).clone());
         disk.log.append(&self.entries).unwrap();
         disk.log.set_hard_state(HardState { term: 1, vote: 0, commit });
@@ -161,6 +181,25 @@ impl History {
             disk.store(index, self.at(index).clone());
         }
         disk
+    }
+
+    /// Returns true if two histories lead to `disk`: its log begins inside a joint configuration
+    /// that a later change may enter as well.
+    fn is_ambiguous(disk: &Disk) -> bool {
+        let Some(SnapshotMetadata { conf_state: Some(joint), index, .. }) =
+            disk.from_replay.clone().and_then(|snapshot| snapshot.metadata)
+        else {
+            return false;
+        };
+        let (voters, learners) = (joint.voters_outgoing.clone(), joint.learners.clone());
+        let before = ConfState { voters, learners, ..ConfState::default() };
+        let enters = |entry: &Entry| {
+            let tracker = restore(&ProgressTracker::new(1, 0), &before, 0).ok()?;
+            let changer = Changer { tracker: &tracker, last_index: 0 };
+            Some(changer.change(&conf_change_of(entry).ok()??).ok()?.conf_state())
+        };
+        let mut entered = disk.log.all_entries().iter().filter_map(enters);
+        disk.log.truncated().index == index && entered.any(|members| members == joint)
     }
 
     /// Applies the committed entries up to `end`. Returns the result of each change with its index.
@@ -173,6 +212,7 @@ impl History {
         let mut results = Vec::new();
         while node.has_ready() {
             let ready = node.ready()?;
+            persist(&mut node.store_mut().log, &ready);
             for entry @ &Entry { index, .. } in &ready.committed_entries {
                 if index > end {
                     return Ok(results);
@@ -197,8 +237,97 @@ fn restart(disk: Disk, applied: u64, batch_size: u64) -> Result<RawNode<Disk>> {
     RawNode::restart(&config, disk)
 }
 
+/// Passes `message` to the leader of term 2. Returns the members in the snapshot that it sends.
+fn step(node: &mut RawNode<Disk>, message: Message) -> Result<Option<ConfState>> {
+    node.step(Message { term: 2, ..message })?;
+    let mut sent = None;
+    while node.has_ready() {
+        let mut ready = node.ready()?;
+        persist(&mut node.store_mut().log, &ready);
+        sent = sent.or(ready.messages.drain(..).find_map(|it| it.snapshot?.metadata?.conf_state));
+        node.advance(ready)?;
+    }
+    Ok(sent)
+}
+
+fn elect(node: &mut RawNode<Disk>) -> Result<()> {
+    node.campaign()?;
+    for kind in [MsgRequestPreVoteResponse, MsgRequestVoteResponse] {
+        for from in all_members(&node.raft().tracker().conf_state()) {
+            if from != 1 {
+                step(node, Message { from, ..from_peer_2(kind) })?;
+            }
+        }
+    }
+    assert_eq!(node.raft().role(), StateRole::Leader);
+    Ok(())
+}
+
+fn request_snapshot(node: &mut RawNode<Disk>, from: u64) -> Result<Option<ConfState>> {
+    step(
+        node,
+        Message { from, reject: true, request_snapshot: 1, ..from_peer_2(MsgAppendResponse) },
+    )
+}
+
+/// The members in the snapshot that peer 1 sends, if it can lead a follower.
+fn sent_members(node: &mut RawNode<Disk>) -> Result<Option<ConfState>> {
+    let members = node.raft().tracker().conf_state();
+    match all_members(&members).pop().filter(|id| *id != 1 && members.voters.contains(&1)) {
+        Some(follower) => elect(node).and_then(|()| request_snapshot(node, follower)),
+        None => Ok(None),
+    }
+}
+
+/// The sets of voters of which a quorum needs a majority each.
+fn majorities(members: &ConfState) -> BTreeSet<Vec<u64>> {
+    let halves = [members.voters.clone(), members.voters_outgoing.clone()];
+    halves.into_iter().filter(|half| !half.is_empty()).collect()
+}
+
+/// The voters and the learners after any joint configuration.
+fn roles(members: &ConfState) -> (&[u64], BTreeSet<&u64>) {
+    (&members.voters, members.learners.iter().chain(&members.learners_next).collect())
+}
+
 fn from_peer_2(kind: MessageType) -> Message {
     Message { msg_type: kind.into(), from: 2, to: 1, term: 1, ..Message::default() }
+}
+
+/// What the starts of one peer have found on its disk.
+#[derive(Default)]
+struct Starts {
+    /// The index of the snapshot that the peer has taken, or 0.
+    snapshot: u64,
+    /// True if a start was not at the snapshot.
+    was_after_snapshot: bool,
+    /// True if a refused change lay between the snapshot and a start.
+    was_after_refusal: bool,
+    /// True if a start found wrong members in the snapshot or at their index.
+    has_approximate_members: bool,
+    /// The number of starts at which [`History::is_ambiguous`] was true.
+    ambiguous: u32,
+}
+
+impl Starts {
+    /// Restarts the peer. Returns it, and whether its disk is ambiguous.
+    fn next(
+        &mut self,
+        history: &History,
+        disk: Disk,
+        applied: u64,
+        batch_size: u64,
+    ) -> Result<(RawNode<Disk>, bool)> {
+        let is_ambiguous = History::is_ambiguous(&disk);
+        self.was_after_snapshot |= applied != self.snapshot;
+        self.was_after_refusal |=
+            history.refused.iter().any(|at| (self.snapshot + 1..=applied).contains(at));
+        let stored = disk.members_index().zip(disk.initial_state().ok().map(|it| it.conf_state));
+        let mut known = disk.earlier_members(applied).into_iter().chain(stored);
+        self.has_approximate_members |= known.any(|(at, members)| members != *history.at(at));
+        self.ambiguous += u32::from(is_ambiguous);
+        Ok((restart(disk, applied, batch_size)?, is_ambiguous))
+    }
 }
 
 /// Returns the name of the first property that the replay of this seed breaks.
@@ -206,47 +335,83 @@ fn broken_property(
     rng: &mut Rng,
     history: &History,
     driver: Driver,
+    starts: &mut Starts,
 ) -> Result<Option<&'static str>> {
     let (last, batch_size) = (history.last(), rng.below(2));
     let mut stored = if rng.coin() { last } else { rng.below(last + 1) };
     let mut applied = if rng.coin() { 0 } else { rng.below(stored + 1) };
     let skipped = |stored| if driver.skips { stored } else { 0 };
     let mut disk = history.disk(driver, stored, last - rng.below(2));
-    if rng.chance(300) {
-        let (mut node, end) = (restart(disk, applied, batch_size)?, applied.max(rng.below(last)));
-        history.replay(&mut node, skipped(stored), end)?;
+    for _ in 0..rng.below(3) {
+        let (mut node, _) = starts.next(history, disk, applied, batch_size)?;
+        let end = applied.max(rng.below(last));
+        let result = history.replay(&mut node, skipped(stored), end)?.pop();
         (disk, stored) = (node.store().clone(), stored.max(end));
-        applied = if rng.coin() { end } else { applied };
+        if let Some((_, members)) = result.filter(|_| rng.coin()) {
+            disk.take_snapshot(end, members);
+            (applied, starts.snapshot) = (end, end);
+            if rng.coin() {
+                disk.log.compact(end)?;
+            }
+        } else if rng.coin() {
+            applied = end;
+        }
     }
-    let mut node = restart(disk, applied, batch_size)?;
+    // A crash in an ambiguous replay may lose the outgoing voters. See `tests/random_search/README.md`.
+    let knows_outgoing = starts.ambiguous == 0;
+    let (mut node, is_ambiguous) = starts.next(history, disk, applied, batch_size)?;
     let mut results = history.replay(&mut node, skipped(stored), last)?;
     // The peer may campaign now, before it knows whether the last change is committed.
     let early = node.raft().tracker().conf_state();
+    let waits = matches!(node.clone().campaign()?, Outcome::Ignored(_));
     node.step(Message { commit: last, ..from_peer_2(MessageType::MsgHeartbeat) })?;
     results.extend(history.replay(&mut node, skipped(stored), last)?);
-    let is_known = applied >= history.old_up_to.min(stored)
-        || driver.has_snapshot && !driver.skips && history.refused.is_empty();
+    let is_known = starts.snapshot == 0 && applied >= history.old_up_to.min(stored)
+        || driver.has_snapshot
+            && !driver.skips
+            && history.refused.is_empty()
+            && (driver.names_index || !starts.was_after_snapshot);
     let is_exact = results.iter().all(|(index, members)| members == history.at(*index));
+    let (members, expected) = (node.raft().tracker().conf_state(), history.at(last));
+    let is_safe = |members| majorities(members).is_superset(&majorities(expected));
+    // The stored members may contain the last change, which is then committed.
+    let are_voters_safe =
+        [last - 1, last].iter().any(|at| majorities(&early) == majorities(history.at(*at)))
+            || (stored == last || is_ambiguous) && is_safe(&early);
     let properties = [
-        ("members at the end", node.raft().tracker().conf_state() == *history.at(last)),
-        ("stored members", node.store().initial_state()?.conf_state == *history.at(last)),
-        ("voters of a campaign", [last - 1, last].iter().any(|at| early == *history.at(*at))),
-        ("results on the way", is_exact || !is_known),
+        ("roles at the end", roles(&members) == roles(expected)),
+        (
+            "members at the end",
+            members == *expected || is_ambiguous && is_safe(&members) || !knows_outgoing,
+        ),
+        ("stored members", node.store().initial_state()?.conf_state == members),
+        ("voters of a campaign", are_voters_safe || is_ambiguous && waits || !knows_outgoing),
+        ("results on the way", is_exact || !is_known || starts.ambiguous > 0),
     ];
-    Ok(properties.iter().find(|(_, holds)| !holds).map(|(name, _)| *name))
+    if let Some((name, _)) = properties.iter().find(|(_, holds)| !holds) {
+        return Ok(Some(name));
+    }
+    let is_right = sent_members(&mut node)?.is_none_or(|sent| sent == *history.at(starts.snapshot));
+    // Such a peer calculates its members from the snapshot, and the log shows no refusal.
+    let may_be_wrong = driver.names_index && starts.was_after_refusal;
+    Ok((!is_right && !may_be_wrong).then_some("members in a sent snapshot"))
 }
 
 fn check_replays(seeds: u64) {
-    let mut failures = std::collections::BTreeMap::<_, Vec<u64>>::new();
-    for (seed, bits) in (0..seeds).flat_map(|seed| (0..8).map(move |bits| (seed, bits))) {
-        let [names_index, has_snapshot, skips] = [1, 2, 4].map(|bit| bits & bit != 0);
-        let (driver, rng) = (Driver { names_index, has_snapshot, skips }, &mut Rng::new(seed));
+    let mut failures = BTreeMap::<_, Vec<u64>>::new();
+    for (seed, bits) in (0..seeds).flat_map(|seed| (0..10).map(move |bits| (seed, bits))) {
+        let [has_snapshot, names_index, skips, lowers_index] =
+            [1, 2, 4, 8].map(|bit| bits & bit != 0);
+        let driver =
+            Driver { names_index: names_index || lowers_index, has_snapshot, skips, lowers_index };
+        let rng = &mut Rng::new(seed);
         let history = History::random(rng);
-        // `Storage::members_index` states this limit.
-        let may_need_index = history.old_up_to > 0 && !names_index;
-        match broken_property(rng, &history, driver) {
+        let starts = &mut Starts::default();
+        match broken_property(rng, &history, driver, starts) {
             Ok(None) => {}
-            Err(Error::MembersIndexUnknown(_) | Error::ConfChange(_)) if may_need_index => {}
+            // The peer has taken approximate members for exact ones, and cannot tell this change
+            // from one of raft-rs that removes the last voter.
+            Err(Error::ConfChange(NoVoters)) if starts.has_approximate_members => {}
             failure => failures.entry(format!("{driver:?}: {failure:?}")).or_default().push(seed),
         }
     }
@@ -275,10 +440,9 @@ fn members_after_a_snapshot_in_a_replay(
 ) -> Result<ConfState> {
     let (driver, last) = (Driver { names_index: true, ..BARE }, history.last());
     let mut node = restart(history.disk(driver, stored, last), 0, 0)?;
-    let conf_state = history.replay(&mut node, 0, end)?.pop().map(|(_, members)| members);
-    let metadata = Some(SnapshotMetadata { conf_state, index: end, term: 1 });
-    let from_replay = Some(Snapshot { metadata, ..Snapshot::default() });
-    let mut disk = Disk { from_replay, ..node.store().clone() };
+    let (_, members) = history.replay(&mut node, 0, end)?.pop().unwrap_or_default();
+    let mut disk = node.store().clone();
+    disk.take_snapshot(end, members);
     for _ in 0..2 {
         node = restart(disk, end, 0)?;
         history.replay(&mut node, 0, last)?;
@@ -302,18 +466,19 @@ fn a_snapshot_from_a_replay_of_old_changes_survives_later_changes() {
 }
 
 #[test]
-fn a_replay_of_old_changes_with_two_possible_results_needs_the_index() {
+fn a_replay_may_begin_inside_a_joint_configuration() {
     let mut history = History::new(3);
-    for change in [joint(AddNode, 4), leave_joint(), joint(AddNode, 4)] {
+    for change in [joint(AddNode, 4), leave_joint(), simple(AddNode, 5), joint(RemoveNode, 3)] {
         history.propose(change, false);
     }
-    let last_result = |driver| {
-        let mut disk = history.disk(driver, 1, 3);
-        disk.log.compact(1).unwrap();
-        history.replay(&mut restart(disk, 1, 0)?, 0, 3).map(|mut results| results.pop().unwrap().1)
-    };
-    assert_eq!(last_result(BARE), Err(Error::MembersIndexUnknown(2)));
-    assert_eq!(last_result(Driver { names_index: true, ..BARE }).as_ref(), Ok(history.at(3)));
+    for (stored, is_compacted) in (1..=4).flat_map(|stored| [(stored, false), (stored, true)]) {
+        let mut disk = history.disk(BARE, stored, 4);
+        if is_compacted {
+            disk.log.compact(1).unwrap();
+        }
+        let results = history.replay(&mut restart(disk, 1, 0).unwrap(), 0, 4).unwrap();
+        assert_eq!(results.last(), Some(&(4, history.at(4).clone())), "{stored}, {is_compacted}");
+    }
 }
 
 #[test]
@@ -340,4 +505,41 @@ fn a_start_with_the_members_of_the_applied_index_reads_no_committed_entry() {
     }
     let disk = history.disk(Driver { names_index: true, ..BARE }, 10, 100);
     assert_eq!(restart(disk, 10, 0).unwrap().store().entries_read.get(), 0);
+}
+
+/// The entries that a leader reads for each of two snapshots at index 1. 1,000 commands follow it,
+/// and perhaps a change.
+fn entries_read_for_snapshots(driver: Driver, applied: u64, has_change: bool) -> [usize; 2] {
+    let mut history = History { old_up_to: 0, ..History::new(3) };
+    for _ in 0..=1_000 {
+        history.push(Entry::default(), history.at(0).clone());
+    }
+    if has_change {
+        history.propose(simple(AddLearnerNode, 4), false);
+    }
+    let mut disk =
+        history.disk(driver, if has_change { history.last() } else { 0 }, history.last());
+    disk.take_snapshot(1, history.at(1).clone());
+    let mut node = restart(disk, applied, 0).unwrap();
+    history.replay(&mut node, 0, history.last()).unwrap();
+    elect(&mut node).unwrap();
+    [2, 3].map(|follower| {
+        node.store().entries_read.set(0);
+        assert_eq!(request_snapshot(&mut node, follower), Ok(Some(history.at(1).clone())));
+        node.store().entries_read.get()
+    })
+}
+
+#[test]
+fn a_leader_reads_only_the_next_change_for_a_snapshot() {
+    assert_eq!(entries_read_for_snapshots(BARE, 1, true), [1, 0]);
+    assert_eq!(entries_read_for_snapshots(BARE, 1, false), [0, 0]);
+}
+
+#[test]
+fn entries_that_were_applied_before_the_start_are_searched_once_for_a_snapshot() {
+    assert_eq!(entries_read_for_snapshots(BARE, 1_002, true), [1_001, 0]);
+    assert_eq!(entries_read_for_snapshots(BARE, 1_001, false), [1_000, 0]);
+    let indexed = Driver { names_index: true, ..BARE };
+    assert_eq!(entries_read_for_snapshots(indexed, 1_001, false), [0, 0]);
 }

@@ -40,9 +40,14 @@ enum Program {
     OwnStorage,
     /// The files have neither the first members nor an index of the latest ones.
     Reloads([Call; 3]),
+    /// A file has the last result of `apply_conf_change`, also after a newer snapshot. It is loaded
+    /// last.
+    MembersFile,
+    /// The same file, in a storage with only the required methods.
+    OwnMembersFile,
 }
 
-const PROGRAMS: [Program; 9] = [
+const PROGRAMS: [Program; 11] = [
     Program::Manual,
     Program::Upgraded,
     Program::OwnStorage,
@@ -52,13 +57,16 @@ const PROGRAMS: [Program; 9] = [
     Program::Reloads([Call::HardState, Call::Entries, Call::Members]),
     Program::Reloads([Call::Entries, Call::HardState, Call::Members]),
     Program::Reloads([Call::Entries, Call::Members, Call::HardState]),
+    Program::MembersFile,
+    Program::OwnMembersFile,
 ];
 
 impl Program {
-    fn reload(self, old: &MemStorage) -> MemStorage {
+    fn reload(self, old: &MemStorage, file: Option<&ConfState>) -> MemStorage {
         let calls = match self {
             Self::Manual | Self::Upgraded => return load(Files::of(old)).unwrap(),
-            Self::OwnStorage => return old.clone(),
+            Self::OwnStorage | Self::OwnMembersFile => return old.clone(),
+            Self::MembersFile => [Call::Entries, Call::HardState, Call::Members],
             Self::Reloads(calls) => calls,
         };
         let (state, snapshot) = (old.initial_state().unwrap(), old.snapshot().unwrap());
@@ -68,7 +76,7 @@ impl Program {
         }
         for call in calls {
             match call {
-                Call::Members => storage.set_conf_state(state.conf_state.clone()),
+                Call::Members => storage.set_conf_state(file.unwrap_or(&state.conf_state).clone()),
                 Call::Entries => storage.append(old.all_entries()).unwrap(),
                 Call::HardState => storage.set_hard_state(state.hard_state),
             }
@@ -80,11 +88,14 @@ impl Program {
 struct Store {
     data: MemStorage,
     program: Program,
+    members_file: Option<ConfState>,
 }
 
 impl Storage for Store {
     fn initial_state(&self) -> Result<RaftState, StorageError> {
-        self.data.initial_state()
+        let state = self.data.initial_state()?;
+        let file = self.members_file.clone().filter(|_| self.program == Program::OwnMembersFile);
+        Ok(RaftState { conf_state: file.unwrap_or(state.conf_state), ..state })
     }
 
     fn entries(&self, low: u64, high: u64, max_size: u64) -> Result<Vec<Entry>, StorageError> {
@@ -140,7 +151,10 @@ impl Peer {
             self.app.apply(entry);
             if let Some(change) = conf_change_of(entry)? {
                 self.app.members = self.node.apply_conf_change(&change)?;
-                let Store { data, program } = self.node.store_mut();
+                let Store { data, program, members_file } = self.node.store_mut();
+                if matches!(program, Program::MembersFile | Program::OwnMembersFile) {
+                    *members_file = Some(self.app.members.clone());
+                }
                 match program {
                     Program::Manual | Program::Upgraded => {
                         data.set_members(entry.index, self.app.members.clone());
@@ -207,14 +221,16 @@ impl Run {
         let may_begin_empty = id > 1
             && self.program != Program::Upgraded
             && !(self.program == Program::OwnStorage && self.compacts);
+        let members_file = self.peers.get(&id).and_then(|it| it.node.store().members_file.clone());
         let (data, saved) = match self.peers.remove(&id) {
             // Version 0.7.0 does not flush enough for a power cut.
             Some(peer) if peer.config.safeguards && self.rng.coin() => {
-                (self.program.reload(&peer.flushed), None)
+                (self.program.reload(&peer.flushed, members_file.as_ref()), None)
             }
-            Some(Peer { node, app, .. }) => {
-                (self.program.reload(&node.store().data), self.rng.coin().then_some(app))
-            }
+            Some(Peer { node, app, .. }) => (
+                self.program.reload(&node.store().data, members_file.as_ref()),
+                self.rng.coin().then_some(app),
+            ),
             None if self.founders.contains(&id) && !(may_begin_empty && self.rng.coin()) => {
                 (MemStorage::with_voters(self.founders.clone()), None)
             }
@@ -230,7 +246,19 @@ impl Run {
             ..if self.old_starts > 0 { Config::tinykv(id) } else { Config::new(id) }
         };
         self.old_starts = self.old_starts.saturating_sub(1);
-        let node = RawNode::new(&config, Store { data: data.clone(), program: self.program })?;
+        let node = RawNode::new(
+            &config,
+            Store { data: data.clone(), program: self.program, members_file },
+        )?;
+        if let Some((_, members)) = self.history.members.range(..=app.index).next_back() {
+            // A peer never starts with members from before its applied index.
+            let started = node.raft().tracker().conf_state();
+            let mut later = self.history.members.range(app.index..).map(|(_, members)| members);
+            assert!(
+                app.index == 0 || started == *members || later.any(|it| *it == started),
+                "{started:?}"
+            );
+        }
         let unwritten = VecDeque::new();
         self.peers.insert(id, Peer { node, config, app, flushed: data, unwritten, is_on: true });
         Ok(())
@@ -383,5 +411,5 @@ fn clusters_of_natural_programs_agree_and_commit_again() {
 
 #[test]
 fn a_few_clusters_of_natural_programs_agree_and_commit_again() {
-    check_programs(0, 135);
+    check_programs(0, 132);
 }

@@ -122,6 +122,7 @@ fn each_mistake_fails_the_check_that_names_it_first() {
         (SnapshotHasTheLatestMembers, Check::SnapshotMembers),
         (RequestedIndexIsIgnored, Check::SnapshotReaching),
         (SnapshotKeepsTheOldMembers, Check::ReceivedSnapshot),
+        (LastChangeOutranksTheSnapshot, Check::MembersBeforeSnapshot),
         (SnapshotKeepsConflictingTail, Check::SnapshotOverConflict),
         (RepeatedSnapshotIsRefused, Check::RepeatedSnapshot),
         (RepeatedSnapshotClearsTheLog, Check::RepeatedSnapshot),

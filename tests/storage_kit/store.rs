@@ -43,6 +43,8 @@ pub(crate) enum Mistake {
     RequestedIndexIsIgnored,
     SnapshotKeepsTheOldMembers,
     SnapshotKeepsOldLearners,
+    /// Writes a file for each applied change, and loads it after the snapshot.
+    LastChangeOutranksTheSnapshot,
     SnapshotKeepsConflictingTail,
     RepeatedSnapshotIsRefused,
     RepeatedSnapshotClearsTheLog,
@@ -74,6 +76,7 @@ pub(crate) struct Store {
     hard_state: HardState,
     saved_vote: u64,
     members: ConfState,
+    result_of_last_change: Option<ConfState>,
     applied: EntryId,
     snapshot: Snapshot,
     snapshot_wanted: Cell<bool>,
@@ -262,6 +265,7 @@ impl Fixture for Design {
         store.applied = EntryId::of(entry);
         if let Some(members) = new {
             store.members = members.clone();
+            store.result_of_last_change = Some(members.clone());
         }
         Ok(())
     }
@@ -292,6 +296,9 @@ impl Fixture for Design {
             Some(EntryTypeIsNotSaved) => store.log.values_mut().for_each(|e| e.entry_type = 0),
             Some(LearnersNextAreNotSaved) => store.members.learners_next.clear(),
             Some(AutoLeaveIsNotSaved) => store.members.auto_leave = false,
+            Some(LastChangeOutranksTheSnapshot) => {
+                store.members = store.result_of_last_change.clone().unwrap_or(store.members);
+            }
             Some(SnapshotDataIsNotSaved) => store.snapshot.data.clear(),
             Some(VoteHas32Bits) => store.hard_state.vote &= u64::from(u32::MAX),
             _ => {}

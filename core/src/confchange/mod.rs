@@ -11,9 +11,11 @@
 //! A [`Changer`] does not modify the current members. It returns the new members or an error.
 
 mod convert;
+mod replay;
 mod stated;
 
 pub use self::convert::{check, conf_change_of, enters_joint, leaves_joint};
+pub(crate) use self::replay::{Origin, Replay, is_result_of, may_be_approximate, may_lead_to};
 pub(crate) use self::stated::members_at;
 use crate::error::ConfChangeError;
 use crate::proto::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState};

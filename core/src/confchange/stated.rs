@@ -12,6 +12,7 @@ use bytes::Bytes;
 use prost::Message as _;
 
 use super::{Changer, conf_change_of, restore};
+use crate::error::ConfChangeError;
 use crate::proto::eraftpb::{ConfState, Entry, StatedMembers};
 use crate::tracker::ProgressTracker;
 
@@ -63,7 +64,11 @@ pub(crate) fn members_at(
             at_index.get_or_insert_with(|| members.conf_state());
         }
         let change = conf_change_of(&entry).ok()??;
-        members = Changer { tracker: &members, last_index: 0 }.change(&change).ok()?;
+        match (Changer { tracker: &members, last_index: 0 }).change(&change) {
+            // raft-rs commits such a change, and no peer applies it.
+            Err(ConfChangeError::NoVoters) => {}
+            changed => members = changed.ok()?,
+        }
     }
     (has_passed_stored || is_stored(&members))
         .then(|| at_index.unwrap_or_else(|| members.conf_state()))

@@ -37,6 +37,9 @@ pub enum Check {
     SnapshotReaching,
     /// A received snapshot replaces the members and a shorter log.
     ReceivedSnapshot,
+    /// A received snapshot replaces the members that were stored for an earlier change, also after a
+    /// restart.
+    MembersBeforeSnapshot,
     /// A received snapshot replaces a conflicting log, also a longer one.
     SnapshotOverConflict,
     /// The storage accepts the same snapshot again, and keeps the entries after it.

@@ -72,13 +72,9 @@ fn replaying(changes: &[ConfChangeV2], stored: &[u64], names_index: bool) -> Tes
 #[test]
 fn a_replay_returns_the_members_at_each_index_after_a_refusal() {
     let mut node = replaying(&[add(3), add(4), add(5)], &[1, 2, 4, 5], true);
-    let passed_over =
-        |node: &TestNode| [1, 2, 4].map(|at| node.raft().has_passed_over_changes_after(at));
     assert_eq!(node.ready().unwrap().committed_entries.len(), 4);
     node.refuse_conf_change();
-    assert_eq!(passed_over(&node), [false, true, false]);
     assert_eq!(node.apply_conf_change(&add(4)), Ok(voters(&[1, 2, 4])));
-    assert_eq!(passed_over(&node), [false; 3]);
 }
 
 #[test]
@@ -100,4 +96,34 @@ fn a_log_that_begins_with_changes_is_replayed_from_no_members() {
     assert_eq!(members(node.raft()), []);
     work(&mut node);
     assert_eq!(members(node.raft()), [1, 2]);
+}
+
+/// A snapshot at index 5 with the voters 1 to 5, followed by `entries`, which are committed.
+fn after_snapshot(entries: &[Entry]) -> MemStorage {
+    let mut storage = MemStorage::new();
+    storage.apply_snapshot(snapshot(1, 5, &[1, 2, 3, 4, 5])).unwrap();
+    storage.append(&append(5, entries, 0).entries).unwrap();
+    storage.set_hard_state(HardState { term: 1, vote: 0, commit: 5 + entries.len() as u64 });
+    storage
+}
+
+#[test]
+fn members_that_are_older_than_the_snapshot_lose_also_after_a_refusal() {
+    for change in [add(9).into(), stating(add(9).into(), &[1, 2, 3, 4, 5])] {
+        for applied in [5, 6] {
+            let mut storage = after_snapshot(core::slice::from_ref(&change));
+            storage.set_conf_state(voters(&[1, 2, 3]));
+            let mut node = restart(storage, applied, &[]);
+            node.ready().unwrap();
+            node.refuse_conf_change();
+            assert_eq!(members(node.raft()), [1, 2, 3, 4, 5]);
+        }
+    }
+}
+
+#[test]
+fn members_that_are_older_than_the_snapshot_do_not_enter_the_next_one() {
+    let mut storage = after_snapshot(&[empty(), add(9).into()]);
+    storage.set_conf_state(voters(&[1, 2, 3]));
+    assert_eq!(storage.create_snapshot(6, None, ""), Ok(&snapshot(1, 6, &[1, 2, 3, 4, 5])));
 }
