@@ -64,7 +64,7 @@ fn commit_index<C: Cluster>(bencher: Bencher, voters: u64) {
 
 #[divan::bench(types = [Ours, Theirs], sample_count = 5, sample_size = 1)]
 fn catching_up_100_000_entries<C: Cluster>(bencher: Bencher) {
-    let laggard = || work::cluster_with_laggard::<C>(100_000);
+    let laggard = || work::cluster_with_laggard::<C>(100_000, 16);
     bencher.with_inputs(laggard).bench_local_refs(work::catch_up);
 }
 

@@ -5,6 +5,9 @@
 //! both cases. The rounds of both alternate, and their medians are compared. Other load on the
 //! machine then slows down both, so only the ratios within one run are meaningful.
 //!
+//! The headline row runs `examples/minimal.rs` itself, and raft-rs with the same queue and the same
+//! state machine. The other rows deliver each message at once, and have no state machine.
+//!
 //! Nothing is encoded. Both crates have windows of 256 appends and 1 MiB a message, and count a
 //! leader's own appends when they are persisted. All other settings are the defaults. raft-rs copies
 //! the payload. It sends an append for each proposal unless `batch_append` is on, which is not safe
@@ -21,6 +24,7 @@
 //! cargo bench --profile release-lto -p raft-bench --features divan    # the distribution of one figure
 //! ```
 
+pub mod example;
 pub mod ours;
 pub mod work;
 
@@ -57,6 +61,9 @@ pub trait Cluster: Sized {
 
     /// Disconnects peer `id` or connects it again.
     fn set_connected(&mut self, id: u64, connected: bool);
+
+    /// Restarts peer 2, which then applies its whole log again, 1 MiB in each `Ready`.
+    fn restart_second(&mut self);
 
     /// Advances the leader's clock by one tick.
     fn tick_leader(&mut self);

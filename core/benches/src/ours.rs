@@ -11,13 +11,8 @@ use crate::{Cluster, Counters};
 pub type Peer = RawNode<MemStorage>;
 
 /// Peers whose driver uses one `Ready` again and again, and passes messages by reference.
-pub type Ours = Peers<false>;
-/// Peers whose driver uses `ready`, `step` and `advance`, which move their arguments.
-pub type OursByValue = Peers<true>;
-
-/// Peers of `raft-core`.
 #[derive(Debug)]
-pub struct Peers<const BY_VALUE: bool> {
+pub struct Ours {
     peers: Vec<Peer>,
     /// One `Ready` serves all peers.
     ready: Ready,
@@ -88,7 +83,7 @@ fn persist(peer: &mut Peer, ready: &mut Ready) {
     }
 }
 
-impl<const BY_VALUE: bool> Peers<BY_VALUE> {
+impl Ours {
     /// The encoded size of all delivered messages.
     pub fn bytes(&self) -> u64 {
         self.network.bytes.unwrap_or(0)
@@ -99,17 +94,42 @@ impl<const BY_VALUE: bool> Peers<BY_VALUE> {
         self.network.bytes = Some(0);
     }
 
+    /// Lets the leader take a snapshot at `index`, and remove the log up to it.
+    pub fn compact_leader(&mut self, index: u64) {
+        let storage = self.peers[0].store_mut();
+        storage.create_snapshot(index, None, "").expect("the entry is in the log");
+        storage.compact(index).expect("the entry is in the log");
+    }
+
+    /// Delivers the messages of peer 3, and those to it, until the leader has a snapshot for it.
+    pub fn offer_snapshot(&mut self) {
+        self.tick_leader();
+        loop {
+            let mut ready = self.peers[0].ready().expect("memory can be read");
+            let messages = Vec::from_iter(ready.messages.drain(..).filter(|it| it.to == 3));
+            self.peers[0].advance(ready).expect("memory can be read");
+            assert!(!messages.is_empty(), "the leader sends no snapshot");
+            for message in messages {
+                if message.snapshot.is_some() {
+                    return;
+                }
+                self.peers[2].step(message).expect("a message of a correct peer");
+            }
+            self.handle(2);
+        }
+    }
+
     /// Does all work of peer `position` and delivers its messages. Returns false if there was none.
     fn handle(&mut self, position: usize) -> bool {
         let mut worked = false;
         while self.peers[position].has_ready() {
             worked = true;
-            if BY_VALUE { self.work_by_value(position) } else { self.work_by_reference(position) }
+            self.work(position);
         }
         worked
     }
 
-    fn work_by_reference(&mut self, position: usize) {
+    fn work(&mut self, position: usize) {
         let Self { peers, ready, network, .. } = self;
         peers[position].ready_into(ready).expect("memory can be read");
         persist(&mut peers[position], ready);
@@ -120,19 +140,6 @@ impl<const BY_VALUE: bool> Peers<BY_VALUE> {
             }
         }
         peers[position].advance_ref(ready).expect("memory can be read");
-    }
-
-    fn work_by_value(&mut self, position: usize) {
-        let Self { peers, network, .. } = self;
-        let mut ready = peers[position].ready().expect("memory can be read");
-        persist(&mut peers[position], &mut ready);
-        network.count(&ready);
-        for message in ready.messages.drain(..) {
-            if let Some(to) = network.receiver(&message) {
-                peers[to].step(message).expect("a message of a correct peer");
-            }
-        }
-        peers[position].advance(ready).expect("memory can be read");
     }
 }
 
@@ -156,7 +163,7 @@ impl Network {
     }
 }
 
-impl<const BY_VALUE: bool> Cluster for Peers<BY_VALUE> {
+impl Cluster for Ours {
     fn with_heartbeat(peers: u64, ticks: u32) -> Self {
         let mut cluster = Self {
             peers: (1..=peers).map(|id| peer(id, peers, ticks)).collect(),
@@ -197,6 +204,11 @@ impl<const BY_VALUE: bool> Cluster for Peers<BY_VALUE> {
 
     fn set_connected(&mut self, id: u64, connected: bool) {
         self.network.connected[id as usize - 1] = connected;
+    }
+
+    fn restart_second(&mut self) {
+        let storage = std::mem::take(self.peers[1].store_mut());
+        self.peers[1] = RawNode::restart(&config(2), storage).expect("a whole log");
     }
 
     fn tick_leader(&mut self) {

@@ -121,7 +121,8 @@ pub fn measure(effort: Effort, mut tell: impl FnMut(Row)) {
     tell(busy_second(effort, work::NO_HEARTBEATS, "no heartbeats"));
     tell(busy_second(effort, work::TICKS_A_SECOND, "a heartbeat each"));
     tell(election(effort));
-    tell(catching_up(effort));
+    tell(catching_up(effort, 100_000, 16));
+    tell(catching_up(effort, 10_000, work::LARGE));
     tell(reads(effort));
     for voters in 1..=11 {
         tell(commit_index(effort, voters));
@@ -193,14 +194,16 @@ fn bare_ticks(effort: Effort) -> Row {
 
 /// The number of ticks in a row. During the first tick the caches still contain the groups of the
 /// other implementation.
-const TICKS: u64 = 50;
+pub const TICKS: u64 = 50;
 
-fn idle_groups() -> (Vec<ours::Peer>, Vec<theirs::Peer>) {
+/// Followers of both implementations whose timers never fire.
+pub fn idle_groups() -> (Vec<ours::Peer>, Vec<theirs::Peer>) {
     let ours = (0..GROUPS).map(ours::idle).collect();
     (ours, (0..GROUPS).map(|_| theirs::idle()).collect())
 }
 
-fn visit<P>(groups: &mut [P], tick: impl Fn(&mut P) -> bool) {
+/// Gives each of the `groups` [`TICKS`] ticks.
+pub fn visit<P>(groups: &mut [P], tick: impl Fn(&mut P) -> bool) {
     for _ in 0..TICKS {
         for peer in groups.iter_mut() {
             black_box(tick(peer));
@@ -247,21 +250,21 @@ fn election(effort: Effort) -> Row {
     time("two elections of three new peers".into(), effort.pair(count, ours, theirs))
 }
 
-fn catching_up(effort: Effort) -> Row {
-    let behind = effort.of(100_000);
+fn catching_up(effort: Effort, behind: u64, size: usize) -> Row {
+    let behind = effort.of(behind);
     let mut figures = (Vec::new(), Vec::new());
     for _ in 0..effort.rounds.min(5) {
-        let mut cluster = work::cluster_with_laggard::<Ours>(behind);
+        let mut cluster = work::cluster_with_laggard::<Ours>(behind, size);
         let start = Instant::now();
         work::catch_up(&mut cluster);
         figures.0.push(start.elapsed().as_nanos() as f64);
-        let mut cluster = work::cluster_with_laggard::<Theirs>(behind);
+        let mut cluster = work::cluster_with_laggard::<Theirs>(behind, size);
         let start = Instant::now();
         work::catch_up(&mut cluster);
         figures.1.push(start.elapsed().as_nanos() as f64);
     }
     let figures = (median(figures.0), median(figures.1));
-    time(format!("a follower catches up {behind} entries"), figures)
+    time(format!("a follower catches up {behind} entries of {size} B"), figures)
 }
 
 fn reads(effort: Effort) -> Row {

@@ -3,12 +3,15 @@
 // These conversions are necessary with one codec and have no effect with the other.
 #![allow(clippy::useless_conversion)]
 
+use std::collections::VecDeque;
+
 use bytes::Bytes;
 
 use raft::eraftpb::{Entry, Message, MessageType};
 use raft::storage::MemStorage;
 use raft::{Config, RawNode, Storage as _};
 
+use crate::work::COMPACT_EVERY;
 use crate::{Cluster, Counters};
 
 /// One peer.
@@ -68,15 +71,19 @@ pub fn follower_and_appends(count: u64, entries: u64, size: usize) -> (Peer, Vec
 /// send.
 pub fn step(peer: &mut Peer, message: Message) -> usize {
     peer.step(message).expect("a message of a correct peer");
-    handle_ready(peer, &mut Counters::default()).iter().map(Vec::len).sum()
+    handle_ready(peer, &mut Counters::default(), |_| {}).iter().map(Vec::len).sum()
 }
 
 /// Handles a `Ready` as described in the crate's documentation. Returns the messages to send.
-fn handle_ready(peer: &mut Peer, counters: &mut Counters) -> [Vec<Message>; 3] {
+fn handle_ready(
+    peer: &mut Peer,
+    counters: &mut Counters,
+    mut apply: impl FnMut(&Entry),
+) -> [Vec<Message>; 3] {
     let mut ready = peer.ready();
     counters.readies += 1;
     let at_once = ready.take_messages();
-    counters.applied += ready.take_committed_entries().len() as u64;
+    counters.applied += ready.take_committed_entries().iter().map(&mut apply).count() as u64;
     counters.reads += ready.take_read_states().len() as u64;
     let storage = peer.store().clone();
     if !ready.entries().is_empty() {
@@ -90,7 +97,7 @@ fn handle_ready(peer: &mut Peer, counters: &mut Counters) -> [Vec<Message>; 3] {
     if let Some(commit) = light.commit_index() {
         storage.wl().mut_hard_state().commit = commit;
     }
-    counters.applied += light.take_committed_entries().len() as u64;
+    counters.applied += light.take_committed_entries().iter().map(&mut apply).count() as u64;
     peer.advance_apply();
     [at_once, persisted, light.take_messages()]
 }
@@ -118,13 +125,38 @@ impl Theirs {
         let mut worked = false;
         while self.peers[position].has_ready() {
             worked = true;
-            for messages in handle_ready(&mut self.peers[position], &mut self.counters) {
+            for messages in handle_ready(&mut self.peers[position], &mut self.counters, |_| {}) {
                 for message in messages {
                     self.deliver(message);
                 }
             }
         }
         worked
+    }
+
+    /// Does the work of [`Example::commit`](crate::example::Example::commit) in the same way.
+    pub fn commit_as_example(&mut self, payload: &Bytes, count: u64) {
+        let (mut texts, mut network) = (vec![String::new(); self.peers.len()], VecDeque::new());
+        for done in 1..=count {
+            self.propose(payload);
+            loop {
+                for (peer, text) in self.peers.iter_mut().zip(&mut texts) {
+                    while peer.has_ready() {
+                        let apply = |it: &Entry| text.push_str(&String::from_utf8_lossy(&it.data));
+                        for messages in handle_ready(peer, &mut self.counters, apply) {
+                            network.extend(messages);
+                        }
+                    }
+                }
+                let Some(message) = network.pop_front() else { break };
+                let receiver = &mut self.peers[message.to as usize - 1];
+                receiver.step(message).expect("a message of a correct peer");
+            }
+            if done.is_multiple_of(COMPACT_EVERY) {
+                texts.iter_mut().for_each(String::clear);
+                self.compact();
+            }
+        }
     }
 
     fn deliver(&mut self, message: Message) {
@@ -166,6 +198,12 @@ impl Cluster for Theirs {
 
     fn set_connected(&mut self, id: u64, connected: bool) {
         self.connected[id as usize - 1] = connected;
+    }
+
+    fn restart_second(&mut self) {
+        let config = Config { id: 2, max_committed_size_per_ready: 1 << 20, ..Config::default() };
+        let storage = self.peers[1].store().clone();
+        self.peers[1] = RawNode::new(&config, storage, &logger()).expect("a whole log");
     }
 
     fn tick_leader(&mut self) {

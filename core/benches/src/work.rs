@@ -7,6 +7,10 @@ use crate::Cluster;
 /// The number of entries between two compactions.
 pub const COMPACT_EVERY: u64 = 1024;
 
+/// The size of a large command, in bytes.
+pub const LARGE: usize = 16 << 10;
+static PAYLOAD: [u8; LARGE] = [7; LARGE];
+
 /// Proposes `count` commands in groups of `burst`, and completes all work after each group.
 pub fn commit<C: Cluster>(cluster: &mut C, payload: &Bytes, burst: u64, count: u64) {
     let mut done = 0;
@@ -33,15 +37,15 @@ pub fn read<C: Cluster>(cluster: &mut C, count: u64) {
     }
 }
 
-/// Creates a cluster in which peer 3 lacks `behind` entries.
-pub fn cluster_with_laggard<C: Cluster>(behind: u64) -> C {
-    let mut cluster = C::new(3);
+/// Creates a cluster in which peer 3 lacks `behind` entries of `size` bytes.
+pub fn cluster_with_laggard<C: Cluster>(behind: u64, size: usize) -> C {
+    let (mut cluster, payload) = (C::new(3), Bytes::from_static(&PAYLOAD[..size]));
     cluster.set_connected(3, false);
     let mut left = behind;
     while left > 0 {
         let burst = left.min(1000);
         for _ in 0..burst {
-            cluster.propose(&Bytes::from_static(&[7; 16]));
+            cluster.propose(&payload);
         }
         cluster.pump();
         left -= burst;
@@ -53,6 +57,12 @@ pub fn cluster_with_laggard<C: Cluster>(behind: u64) -> C {
 /// Lets the slow peer catch up. A heartbeat shows that it is online, and appends do the rest.
 pub fn catch_up<C: Cluster>(cluster: &mut C) {
     cluster.tick_leader();
+    cluster.pump();
+}
+
+/// Restarts peer 2, and lets it apply its log again.
+pub fn replay<C: Cluster>(cluster: &mut C) {
+    cluster.restart_second();
     cluster.pump();
 }
 

@@ -3,7 +3,8 @@
 
 use allocation_counter::AllocationInfo;
 use bytes::Bytes;
-use raft_bench::ours::{self, Ours, OursByValue};
+use raft_bench::example::Example;
+use raft_bench::ours::{self, Ours};
 use raft_bench::work::{GROUPS, Groups, NO_HEARTBEATS, TICKS_A_SECOND};
 use raft_bench::{Cluster, work};
 
@@ -29,10 +30,10 @@ fn a_commit_of_three_nodes_takes_one_allocation_for_each_append() {
 }
 
 #[test]
-fn a_driver_that_moves_its_readies_allocates_no_more() {
-    let (mut cluster, payload) = (OursByValue::new(3), Bytes::from_static(&[7; 16]));
-    work::commit(&mut cluster, &payload, 1, 3_000);
-    let info = allocation_counter::measure(|| work::commit(&mut cluster, &payload, 1, COMMITS));
+fn the_loop_of_the_example_allocates_no_more() {
+    let (mut cluster, payload) = (Example::start(), Bytes::from_static(&[7; 16]));
+    cluster.commit(&payload, 2 * work::COMPACT_EVERY);
+    let info = allocation_counter::measure(|| cluster.commit(&payload, COMMITS));
     assert_eq!(info.count_total, 2 * COMMITS, "{info:?}");
 }
 
