@@ -48,6 +48,7 @@ struct Disk {
     /// The last result of a change, and its index.
     latest: (u64, ConfState),
     entries_read: Cell<usize>,
+    snapshots_read: Cell<usize>,
 }
 
 impl Disk {
@@ -93,6 +94,7 @@ impl Storage for Disk {
     }
 
     fn snapshot(&self) -> Result<Snapshot, StorageError> {
+        self.snapshots_read.update(|count| count + 1);
         let snapshot = self.log.snapshot().ok().filter(|_| self.driver.has_snapshot);
         self.from_replay.clone().or(snapshot).ok_or(StorageError::SnapshotTemporarilyUnavailable)
     }
@@ -172,8 +174,14 @@ impl History {
     /// The disk of a peer that has stored its members up to `stored`.
     fn disk(&self, driver: Driver, stored: u64, commit: u64) -> Disk {
         let (log, entries_read) = (MemStorage::new(), Cell::new(0));
-        let mut disk =
-            Disk { log, driver, from_replay: None, latest: Default::default(), entries_read };
+        let mut disk = Disk {
+            log,
+            driver,
+            from_replay: None,
+            latest: Default::default(),
+            entries_read,
+            snapshots_read: Cell::new(0),
+        };
         disk.store(0, self.at(0).clone());
         disk.log.append(&self.entries).unwrap();
         disk.log.set_hard_state(HardState { term: 1, vote: 0, commit });
@@ -542,4 +550,30 @@ fn entries_that_were_applied_before_the_start_are_searched_once_for_a_snapshot()
     assert_eq!(entries_read_for_snapshots(BARE, 1_001, false), [1_000, 0]);
     let indexed = Driver { names_index: true, ..BARE };
     assert_eq!(entries_read_for_snapshots(indexed, 1_001, false), [0, 0]);
+}
+
+#[test]
+fn the_index_of_stored_members_shows_whether_they_are_older_than_the_snapshot() {
+    let mut history = History::new(3);
+    (0..4).for_each(|_| history.push(Entry::default(), history.at(0).clone()));
+    history.propose(simple(RemoveNode, 3), false);
+    for (stored_at, voters) in [(1, &[1, 2, 3][..]), (2, &[1, 2]), (3, &[1, 2])] {
+        let mut disk = history.disk(Driver { lowers_index: true, ..BARE }, 0, 4);
+        disk.take_snapshot(2, history.at(2).clone());
+        disk.latest = (stored_at, history.at(5).clone());
+        let mut node = restart(disk, 4, 0).unwrap();
+        node.step(Message { commit: 5, ..from_peer_2(MessageType::MsgHeartbeat) }).unwrap();
+        history.replay(&mut node, 5, 5).unwrap();
+        assert_eq!(node.raft().tracker().conf_state().voters, voters, "{stored_at}");
+    }
+}
+
+#[test]
+fn a_start_asks_for_no_snapshot_that_cannot_be_newer_than_the_stored_members() {
+    let mut history = History::new(3);
+    history.push(Entry::default(), history.at(0).clone());
+    for (names_index, applied, expected) in [(false, 0, 0), (true, 1, 0), (false, 1, 1)] {
+        let disk = history.disk(Driver { names_index, ..BARE }, 1, 1);
+        assert_eq!(restart(disk, applied, 0).unwrap().store().snapshots_read.get(), expected);
+    }
 }

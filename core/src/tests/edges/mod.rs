@@ -13,6 +13,7 @@ mod progress;
 mod reads;
 mod ready;
 mod restarts;
+mod sent_snapshots;
 mod settings;
 mod snapshots;
 mod writes;
