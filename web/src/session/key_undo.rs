@@ -11,8 +11,8 @@ const NAME_LENGTH: usize = 24;
 
 pub(super) struct KeyOffer {
     lost: LostKey,
-    /// The serial of the run that has lost the key.
-    run: u64,
+    /// The serial of the run that has lost the key. None if only its saved cluster still lacks it.
+    run: Option<u64>,
     /// The saved cluster of that run. It gets another serial when it is opened again.
     cluster: Option<u64>,
     /// The serial of the run that is writing the key back, and the number of its restoration.
@@ -42,7 +42,7 @@ impl Session {
     }
 
     fn offer_lost_key(&self, lost: LostKey) {
-        let (run, cluster) = (self.read(Simulation::serial), self.shown_cluster());
+        let (run, cluster) = (Some(self.read(Simulation::serial)), self.shown_cluster());
         self.push_offer(Offer::Key(KeyOffer { lost, run, cluster, restoration: None }));
     }
 
@@ -51,7 +51,7 @@ impl Session {
     }
 
     pub(super) fn shows_run_of(&self, offer: &KeyOffer) -> bool {
-        offer.run == self.read(Simulation::serial)
+        offer.run == Some(self.read(Simulation::serial))
             || offer.cluster.is_some() && offer.cluster == self.shown_cluster()
     }
 
@@ -73,6 +73,10 @@ impl Session {
             let Some(ended) = ended else { return true };
             (has_ended, offer.restoration) = (true, None);
             match ended {
+                // The run has lost its database, and the key is back only in memory.
+                Restored::Done if offer.cluster.is_some() && self.shown_cluster().is_none() => {
+                    offer.run = None;
+                }
                 Restored::Done => {
                     replaced.extend(offer.lost.reversed());
                     return false;
@@ -90,7 +94,7 @@ impl Session {
     pub(super) fn move_key_offers_to(&self, cluster: u64) {
         let run = self.read(Simulation::serial);
         self.retain_key_offers(|offer| {
-            if offer.run == run {
+            if offer.run == Some(run) {
                 offer.cluster = Some(cluster);
             }
             true

@@ -25,6 +25,7 @@ pub(in crate::dialogs) fn ShareDraft(props: &DialogProps) -> Html {
                 Err(why) => html! { <p class="problem" role="alert">{ why }</p> },
             } }
             if draft.has_history() { <p class="hint">{ lang.lesson_holds_history() }</p> }
+            <h3>{ lang.share_otherwise() }</h3>
             <div class="tiles">
                 <button class="tile" onclick={save}>
                     { icon(Icon::Share) }<b>{ if link.is_ok() { lang.save_lesson() } else { lang.save_draft() } }</b>

@@ -68,7 +68,7 @@ impl Session {
 
     pub(crate) fn set_patterns(&self, patterns: String) {
         self.ask_to_keep_storage(|session| {
-            save_patterns(&session.plain_log().patterns.unwrap_or_default())
+            save_patterns(&session.plain_log().patterns.unwrap_or_default());
         });
         let changed = self.recordings.patterns.0.borrow_mut().write(Some(patterns.clone()));
         let mut log = self.recordings.log.borrow_mut();
