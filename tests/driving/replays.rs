@@ -577,3 +577,14 @@ fn a_start_asks_for_no_snapshot_that_cannot_be_newer_than_the_stored_members() {
         assert_eq!(restart(disk, applied, 0).unwrap().store().snapshots_read.get(), expected);
     }
 }
+
+#[test]
+fn a_replay_flushes_the_commit_of_a_change_before_it_reads_the_first_batch() {
+    let mut history = History::new(3);
+    history.propose(simple(AddNode, 4), false);
+    let config = Config { async_persist: true, ..Config::new(1) };
+    let mut node = RawNode::restart(&config, history.disk(BARE, 1, 1)).unwrap();
+    node.store().entries_read.set(0);
+    assert!(node.ready().unwrap().must_sync);
+    assert_eq!(node.store().entries_read.get(), 0);
+}

@@ -239,3 +239,9 @@ fn a_change_that_leaves_no_voter_shows_that_the_joint_members_of_the_snapshot_ar
     let expected = ConfState { voters_outgoing: [1].into(), ..voters(&[4]) };
     assert_eq!(node.raft().tracker().conf_state(), expected);
 }
+
+#[test]
+fn the_change_at_the_index_of_the_stored_members_results_in_them() {
+    let mut node = replaying(&[add(3)], &[1, 3], true);
+    assert_eq!(voters_on_the_way(&mut node, &[add(3)]), [Some([1, 3].into())]);
+}
