@@ -11,7 +11,7 @@ use raft_core::MemStorage;
 use raft_core::eraftpb::Message;
 
 use self::minimal::Peer;
-use crate::work::COMPACT_EVERY;
+use crate::COMPACT_EVERY;
 
 /// Three peers of the example. Peer 1 leads.
 pub struct Example {

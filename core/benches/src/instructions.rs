@@ -28,7 +28,7 @@ mod instructions {
     use raft_bench::{Cluster, work};
 
     /// A multiple of the distance between two compactions, so that each commit has its share.
-    const COMMITS: u64 = 4 * work::COMPACT_EVERY;
+    const COMMITS: u64 = 4 * raft_bench::COMPACT_EVERY;
 
     /// The name of each row, its workload, and the number of pieces among which it is divided.
     const ROWS: [(&str, &str, u64); 6] = [

@@ -35,6 +35,9 @@ pub mod theirs;
 
 use bytes::Bytes;
 
+/// The number of entries between two compactions.
+pub const COMPACT_EVERY: u64 = 1024;
+
 /// A cluster in one process with peer 1 as the leader.
 pub trait Cluster: Sized {
     /// Creates a cluster with the peers 1 to `peers`. Peer 1 is the leader, and all logs are equal.

@@ -11,8 +11,7 @@ use raft::eraftpb::{Entry, Message, MessageType};
 use raft::storage::MemStorage;
 use raft::{Config, RawNode, Storage as _};
 
-use crate::work::COMPACT_EVERY;
-use crate::{Cluster, Counters};
+use crate::{COMPACT_EVERY, Cluster, Counters};
 
 /// One peer.
 pub type Peer = RawNode<MemStorage>;

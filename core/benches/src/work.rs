@@ -2,10 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::Cluster;
-
-/// The number of entries between two compactions.
-pub const COMPACT_EVERY: u64 = 1024;
+use crate::{COMPACT_EVERY, Cluster};
 
 /// The size of a large command, in bytes.
 pub const LARGE: usize = 16 << 10;

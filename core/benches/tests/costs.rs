@@ -32,7 +32,7 @@ fn a_commit_of_three_nodes_takes_one_allocation_for_each_append() {
 #[test]
 fn the_loop_of_the_example_allocates_no_more() {
     let (mut cluster, payload) = (Example::start(), Bytes::from_static(&[7; 16]));
-    cluster.commit(&payload, 2 * work::COMPACT_EVERY);
+    cluster.commit(&payload, 2 * raft_bench::COMPACT_EVERY);
     let info = allocation_counter::measure(|| cluster.commit(&payload, COMMITS));
     assert_eq!(info.count_total, 2 * COMMITS, "{info:?}");
 }
