@@ -5,6 +5,8 @@
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
+use strum::VariantArray;
+
 use crate::error::{Error, Result};
 
 /// The name of the module that an overlay makes of a lab without `go.mod`.
@@ -50,20 +52,20 @@ pub fn is_of_tester(file: &str) -> bool {
 }
 
 /// The skeleton that a Raft is written in.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub enum Course {
-    /// MIT 6.824/6.5840 until 2024: `Persister`, `ApplyMsg` and the tester are in package `raft`.
-    Mit,
-    /// MIT 6.5840 since 2025: `raft1`, with `raftapi` and `tester1` beside it.
-    Mit2025,
     /// TinyKV's project 2.
     TinyKv,
+    /// MIT 6.5840 since 2025: `raft1`, with `raftapi` and `tester1` beside it.
+    Mit2025,
+    /// MIT 6.824/6.5840 until 2024: `Persister`, `ApplyMsg` and the tester are in package `raft`.
+    Mit,
 }
 
 impl Course {
     /// All courses, in the order in which a folder is tried. A lab of 2025 imports `labrpc` too, so
     /// it comes before the older ones.
-    const ALL: [Self; 3] = [Self::TinyKv, Self::Mit2025, Self::Mit];
+    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// The end of an import path by which the course's Raft is recognised.
     fn typical_import(self) -> &'static str {

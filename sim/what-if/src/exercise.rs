@@ -1,6 +1,7 @@
 //! Random logs with a trap, for practice and for exams.
 
 use raft_model::scenario::WorldRng;
+use strum::VariantArray;
 
 use super::answers::Answers;
 use super::conflict::Conflict;
@@ -12,7 +13,7 @@ const PEERS: usize = 5;
 const TERMS: u64 = 5;
 
 /// A case in which the obvious answer is wrong.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(super) enum Trap {
     UnsafeOnMajority,
     LongestLogLoses,
@@ -21,8 +22,7 @@ pub(super) enum Trap {
 }
 
 impl Trap {
-    pub(super) const ALL: [Self; 3] =
-        [Self::UnsafeOnMajority, Self::LongestLogLoses, Self::Impossible];
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(super) fn is_in(self, answers: &Answers) -> bool {
         let logs = &answers.input.logs;

@@ -89,7 +89,7 @@ pub use invariants::{InvariantWords, ViolationWords};
 pub use messages::{Field, MessageWords};
 pub use settings::SettingWords;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, VariantArray)]
 pub enum Lang {
     #[default]
     En,
@@ -98,7 +98,7 @@ pub enum Lang {
 
 impl Lang {
     /// In the order of the menu.
-    pub const ALL: [Self; 2] = [Self::En, Self::Zh];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the first language in `tags` that the page supports. A tag looks like `zh-CN`.
     pub fn preferred<'a>(tags: impl IntoIterator<Item = &'a str>) -> Self {
@@ -172,3 +172,4 @@ macro_rules! text {
 
 use text;
 use texts;
+use strum::VariantArray;

@@ -1,13 +1,14 @@
 //! The light and the dark theme.
 
 use web_sys::window;
+use strum::VariantArray;
 
 use super::kept::Kept;
 
 /// The localStorage key of the chosen theme. If the key is not set, the page follows the system.
 const KEY: &str = "raft-playground-theme";
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(crate) enum Theme {
     Light,
     Dark,
@@ -16,7 +17,7 @@ pub(crate) enum Theme {
 }
 
 impl Theme {
-    pub(crate) const ALL: [Self; 3] = [Self::Light, Self::Dark, Self::Auto];
+    pub(crate) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Applies and returns the theme that the user chose last, or `Auto` if there is no choice.
     pub(crate) fn preferred() -> Self {

@@ -1,7 +1,10 @@
 //! The two storage engines of a peer.
 
+use strum::{IntoStaticStr, VariantArray};
+
 /// The engines of a peer. Each is an object store. The numbers are part of the checksums.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Engine {
     /// The log.
     Raft = 0,
@@ -10,12 +13,9 @@ pub enum Engine {
 }
 
 impl Engine {
-    pub(super) const ALL: [Self; 2] = [Self::Raft, Self::Kv];
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::Raft => "raft",
-            Self::Kv => "kv",
-        }
+        self.into()
     }
 }

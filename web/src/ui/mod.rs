@@ -9,6 +9,7 @@ use std::rc::Rc;
 
 use raft_model::scenario::{Command, Moment, Scenario};
 use yew::prelude::*;
+use strum::{IntoStaticStr, VariantArray};
 
 use crate::i18n::Lang;
 use crate::model::ptr_eq::PtrEq;
@@ -22,7 +23,8 @@ pub(crate) use self::url_sync::{UrlSync, ViewSettings};
 pub(crate) use crate::model::selection::Selection;
 
 /// The tab that the sheet of a small screen shows.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, VariantArray, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub(crate) enum SheetTab {
     /// The selection, or the open tool.
     #[default]
@@ -32,14 +34,10 @@ pub(crate) enum SheetTab {
 }
 
 impl SheetTab {
-    pub(crate) const ALL: [Self; 3] = [Self::Context, Self::Logs, Self::Tools];
+    pub(crate) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(crate) fn code(self) -> &'static str {
-        match self {
-            Self::Context => "context",
-            Self::Logs => "logs",
-            Self::Tools => "tools",
-        }
+        self.into()
     }
 
     pub(crate) fn name(self, lang: Lang) -> &'static str {
@@ -74,22 +72,22 @@ pub(crate) enum Dialog {
 }
 
 /// Which messages are drawn.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, VariantArray)]
 pub(crate) enum ShownMessages {
     /// All messages except the answers to heartbeats.
     #[default]
     Usual,
-    /// Only the messages of the selected peer, link, entry or message. Without such a selection,
-    /// all messages except heartbeats and their answers.
-    Focus,
     /// All messages except heartbeats and their answers. A heartbeat or its answer is drawn only if
     /// it belongs to the selection.
     Context,
+    /// Only the messages of the selected peer, link, entry or message. Without such a selection,
+    /// all messages except heartbeats and their answers.
+    Focus,
     All,
 }
 
 impl ShownMessages {
-    pub(crate) const ALL: [Self; 4] = [Self::Usual, Self::Context, Self::Focus, Self::All];
+    pub(crate) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 }
 
 #[derive(Clone, Debug, PartialEq)]

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use strum::VariantArray;
+
 use super::Invariant;
 use crate::scenario::{Scenario, TextStyle};
 
@@ -74,7 +76,7 @@ impl CheckTiming {
 }
 
 /// Invariants that are shown together.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, VariantArray)]
 pub enum InvariantGroup {
     /// Votes and leaders.
     #[default]
@@ -91,8 +93,7 @@ pub enum InvariantGroup {
 
 impl InvariantGroup {
     /// In the order of the page's tabs.
-    pub const ALL: [Self; 5] =
-        [Self::Elections, Self::Logs, Self::Store, Self::Members, Self::AtTheEnd];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 }
 
 /// A place to read more.

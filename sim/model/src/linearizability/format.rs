@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use thiserror::Error;
+use strum::{IntoStaticStr, VariantArray};
 
 use super::history::{Answer, Call, History, HistoryError, Operation, Outcome};
 use crate::sorting;
@@ -88,8 +89,9 @@ pub(super) enum Type {
     Info,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, VariantArray, IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum F {
     Put,
     Append,
@@ -155,28 +157,10 @@ impl Type {
 }
 
 impl F {
-    pub(super) const ALL: [Self; 8] = [
-        Self::Put,
-        Self::Append,
-        Self::Get,
-        Self::Delete,
-        Self::DeleteRange,
-        Self::Scan,
-        Self::Cas,
-        Self::Batch,
-    ];
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(super) fn name(self) -> &'static str {
-        match self {
-            Self::Put => "put",
-            Self::Append => "append",
-            Self::Get => "get",
-            Self::Delete => "delete",
-            Self::DeleteRange => "delete_range",
-            Self::Scan => "scan",
-            Self::Cas => "cas",
-            Self::Batch => "batch",
-        }
+        self.into()
     }
 }
 

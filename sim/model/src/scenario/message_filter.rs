@@ -6,6 +6,7 @@ use std::fmt;
 
 use raft_core::eraftpb::{Message, MessageType};
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 use crate::input::bounded;
 use crate::say;
@@ -20,7 +21,7 @@ const HELD_MAX: usize = 1_000;
 const KINDS_MAX: usize = MessageKind::ALL.len();
 
 /// A kind of message between peers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, VariantArray)]
 #[serde(rename_all = "snake_case")]
 pub enum MessageKind {
     /// Appends, with entries or without.
@@ -41,15 +42,7 @@ pub enum MessageKind {
 
 impl MessageKind {
     /// All kinds.
-    pub const ALL: [Self; 7] = [
-        Self::Appends,
-        Self::Answers,
-        Self::Heartbeats,
-        Self::Votes,
-        Self::Snapshots,
-        Self::Reads,
-        Self::Others,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// The group of a message of the core.
     pub fn of(message: &Message) -> Self {

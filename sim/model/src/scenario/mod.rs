@@ -25,6 +25,7 @@ use std::fmt;
 use raft_core::EntryId;
 use raft_kv::ReadPolicy;
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 use self::values::VALUE_BYTES_MAX;
 use crate::input::bounded;
@@ -173,7 +174,7 @@ pub struct Settings {
 }
 
 /// The method by which a read ensures that it sees every write that was acknowledged before it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, VariantArray)]
 #[serde(rename_all = "snake_case")]
 pub enum Reads {
     /// The leader asks a quorum whether it still leads (section 8).
@@ -188,7 +189,7 @@ pub enum Reads {
 
 impl Reads {
     /// All read methods. The default comes first.
-    pub const ALL: [Self; 3] = [Self::Index, Self::Lease, Self::Log];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 }
 
 impl From<Reads> for ReadPolicy {

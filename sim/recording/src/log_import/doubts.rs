@@ -10,15 +10,17 @@
 
 use raft_model::say;
 use raft_model::scenario::TextStyle;
+use strum::{IntoStaticStr, VariantArray};
 
 use crate::recording::peer_name::ETCD_LOG;
 use crate::recording::{Action, Finding, Recording, Symptom};
 
 /// Something that was guessed while a log was read. The recording's first line keeps it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum Doubt {
-    Proposed,
     EtcdLog,
+    Proposed,
     TimeJumpsBack,
     SeveralRuns,
     OrderUnknown,
@@ -31,34 +33,10 @@ pub(super) enum Doubt {
 }
 
 impl Doubt {
-    const ALL: [Self; 11] = [
-        Self::EtcdLog,
-        Self::Proposed,
-        Self::TimeJumpsBack,
-        Self::SeveralRuns,
-        Self::OrderUnknown,
-        Self::SeveralRecords,
-        Self::SeveralClusters,
-        Self::MayBeOneRun,
-        Self::RestartAssumed,
-        Self::LineSkipped,
-        Self::ArrivalsAssumed,
-    ];
+    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(super) fn key(self) -> &'static str {
-        match self {
-            Self::Proposed => "proposed",
-            Self::EtcdLog => ETCD_LOG,
-            Self::TimeJumpsBack => "time_jumps_back",
-            Self::SeveralRuns => "several_runs",
-            Self::OrderUnknown => "order_unknown",
-            Self::SeveralRecords => "several_records",
-            Self::SeveralClusters => "several_clusters",
-            Self::MayBeOneRun => "may_be_one_run",
-            Self::RestartAssumed => "restart_assumed",
-            Self::LineSkipped => "line_skipped",
-            Self::ArrivalsAssumed => "arrivals_assumed",
-        }
+        self.into()
     }
 
     /// Why the log cannot pass with this doubt, as the words after "no verdict".

@@ -5,12 +5,14 @@
 
 use raft_model::say;
 use raft_model::scenario::{Moment, TextStyle};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use super::source::Quote;
 use super::{Action, Recording, Source};
 
 /// What a fact of a failed assertion tells. Those after a `Call` belong to that call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum AssertionFactKind {
     /// The row of the test's table.
     Row,
@@ -27,14 +29,9 @@ pub enum AssertionFactKind {
 }
 
 impl AssertionFactKind {
-    pub(super) const ALL: [Self; 6] =
-        [Self::Row, Self::Call, Self::Before, Self::Ran, Self::Changed, Self::Sent];
-    /// The words of the format, in the order of `ALL`.
-    pub(super) const WORDS: &[&str] = &["row", "call", "before", "ran", "changed", "sent"];
-
     /// Its word in recordings and in JSON.
     pub fn word(self) -> &'static str {
-        Self::WORDS[self as usize]
+        self.into()
     }
 
     /// The word in front of such a fact.

@@ -6,6 +6,8 @@
 
 use std::sync::Arc;
 
+use strum::{EnumString, IntoStaticStr, VariantNames};
+
 /// One line about a client. `docs/recording.md` explains the fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientAction {
@@ -39,7 +41,8 @@ pub struct Request {
 }
 
 /// The operations of a key-value service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum RequestOp {
     Get,
     Put,
@@ -60,7 +63,8 @@ pub struct Answer {
 }
 
 /// How a request ends.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum AnswerOutcome {
     /// It was done.
     Ok,
@@ -74,15 +78,3 @@ pub enum AnswerOutcome {
     Error,
 }
 
-impl RequestOp {
-    pub(super) const ALL: [Self; 3] = [Self::Get, Self::Put, Self::Append];
-    /// The words of the format, in the order of `ALL`.
-    pub const WORDS: &[&str] = &["get", "put", "append"];
-}
-
-impl AnswerOutcome {
-    pub(super) const ALL: [Self; 5] =
-        [Self::Ok, Self::NoKey, Self::WrongVersion, Self::Maybe, Self::Error];
-    /// The words of the format, in the order of `ALL`.
-    pub(super) const WORDS: &[&str] = &["ok", "no_key", "wrong_version", "maybe", "error"];
-}

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use raft_core::StateRole;
 use raft_model::scenario::Moment;
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use super::client_action::ClientAction;
 use super::message::Message;
@@ -141,7 +142,8 @@ pub enum Action {
 }
 
 /// The place where the bytes of a snapshot are wrong.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum BytesIn {
     /// The peer has saved them.
     Disk,
@@ -152,7 +154,8 @@ pub enum BytesIn {
 }
 
 /// What a stuck thread did at a line.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Blockage {
     /// It took the peer's lock there.
     TookLock,
@@ -172,35 +175,7 @@ pub enum Blockage {
     Returned,
 }
 
-impl BytesIn {
-    pub(super) const ALL: [Self; 3] = [Self::Disk, Self::Message, Self::Service];
-    /// The words of the format, in the order of `ALL`.
-    pub(super) const WORDS: &[&str] = &["disk", "message", "service"];
-}
-
 impl Blockage {
-    pub(super) const ALL: [Self; 8] = [
-        Self::TookLock,
-        Self::WaitsWithLock,
-        Self::WaitsForLock,
-        Self::ServiceWaits,
-        Self::InHandleRaftReady,
-        Self::InHandleMsg,
-        Self::InProposeRaftCommand,
-        Self::Returned,
-    ];
-    /// The words of the format, in the order of `ALL`.
-    pub(super) const WORDS: &[&str] = &[
-        "took_lock",
-        "waits_with_lock",
-        "waits_for_lock",
-        "service_waits",
-        "in_handle_raft_ready",
-        "in_handle_msg",
-        "in_propose_raft_command",
-        "returned",
-    ];
-
     pub(super) fn is_about_lock(self) -> bool {
         matches!(self, Self::TookLock | Self::WaitsWithLock | Self::WaitsForLock)
     }

@@ -2,6 +2,8 @@
 //!
 //! A note's `kind` decides its effect on the verdict, and its text is only shown.
 
+use strum::{EnumString, IntoStaticStr};
+
 use super::assertion::Assertion;
 use super::raftstore_rule::RaftstoreRule;
 use super::ready::Culprit;
@@ -30,7 +32,8 @@ pub struct Note {
     pub(super) assertion: Option<Assertion>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum NoteKind {
     /// No effect on the verdict.
     Remark,
@@ -51,40 +54,17 @@ pub(super) enum NoteKind {
     /// The tester has waited in vain for this region.
     GivesUp,
     /// The recorder has seen the raftstore violate a rule.
+    #[strum(disabled)]
     Violation(RaftstoreRule),
 }
 
 impl NoteKind {
-    const ALL: [Self; 9] = [
-        Self::Remark,
-        Self::Unread,
-        Self::LogsUnread,
-        Self::LogsMisread,
-        Self::LinesLost,
-        Self::LogNamed,
-        Self::SnapshotIndexNamed,
-        Self::CommitNamed,
-        Self::GivesUp,
-    ];
-
     pub(super) fn word(self) -> &'static str {
-        match self {
-            Self::Remark => "remark",
-            Self::Unread => "unread",
-            Self::LogsUnread => "logs_unread",
-            Self::LogsMisread => "logs_misread",
-            Self::LinesLost => "lines_lost",
-            Self::LogNamed => "log_named",
-            Self::SnapshotIndexNamed => "snapshot_index_named",
-            Self::CommitNamed => "commit_named",
-            Self::GivesUp => "gives_up",
-            Self::Violation(rule) => rule.word(),
-        }
+        if let Self::Violation(rule) = self { rule.word() } else { self.into() }
     }
 
     pub(super) fn named(word: &str) -> Option<Self> {
-        let own = Self::ALL.into_iter().find(|kind| kind.word() == word);
-        own.or_else(|| RaftstoreRule::named(word).map(Self::Violation))
+        word.parse().or_else(|_| word.parse().map(Self::Violation)).ok()
     }
 
     pub(super) fn of_sentence(text: &str) -> Option<Self> {

@@ -134,9 +134,9 @@ fn fields(action: &Action) -> Fields {
         Action::SnapshotBytes { index, holds, place, .. } => line("snapshot_bytes")
             .json("index", index)
             .json("holds", holds)
-            .text("in", Some(BytesIn::WORDS[*place as usize])),
+            .text("in", Some(place.into())),
         Action::Blocked { how, .. } => {
-            line("blocked").text("how", Some(Blockage::WORDS[*how as usize]))
+            line("blocked").text("how", Some(how.into()))
         }
         Action::Client(action) => client_fields(action),
     }
@@ -147,7 +147,7 @@ fn client_fields(action: &ClientAction) -> Fields {
     match action {
         ClientAction::Request(request) => line("request", &request.id)
             .json("client", &request.client)
-            .text("op", Some(RequestOp::WORDS[request.op as usize]))
+            .text("op", Some(request.op.into()))
             .text("key", Some(&request.key))
             .text("value", Some(&*request.value).filter(|text| !text.is_empty()))
             .known("version", request.version),
@@ -159,7 +159,7 @@ fn client_fields(action: &ClientAction) -> Fields {
         }
         ClientAction::CallFailed { id } => line("call_failed", id),
         ClientAction::Answer(answer) => line("answer", &answer.id)
-            .text("outcome", Some(AnswerOutcome::WORDS[answer.outcome as usize]))
+            .text("outcome", Some(answer.outcome.into()))
             .text("value", Some(&*answer.value).filter(|text| !text.is_empty()))
             .known("version", answer.version),
     }

@@ -8,6 +8,7 @@ pub(crate) mod wording;
 use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 use super::answers::Answers;
 use super::logs::{common_length, last_term};
@@ -17,7 +18,7 @@ use super::round::{can_win, ranking};
 pub use self::wording::RepairTable;
 
 /// How a leader lowers `nextIndex`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, VariantArray)]
 pub enum Method {
     /// By one.
     #[default]
@@ -30,7 +31,7 @@ pub enum Method {
 
 impl Method {
     /// All methods.
-    pub const ALL: [Self; 3] = [Self::Figure2, Self::FastBackup, Self::Core];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 }
 
 /// One `AppendEntries` and its reply.

@@ -21,6 +21,7 @@
 //! ```
 
 use raft_model::scenario::{Command, Op, Outcome, Reply};
+use strum::VariantArray;
 
 use crate::timeline::{Timeline, TimelineError};
 
@@ -41,22 +42,22 @@ const COUNTER: &str = "counter";
 pub type FreeKey<'a> = &'a dyn Fn(&str) -> String;
 
 /// The operations that the clients of a workload send.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, VariantArray)]
 pub enum WorkloadKind {
-    /// Each client reads a few keys in turn.
-    Readers,
-    /// Each client writes a few keys in turn.
-    Writers,
     /// Half of the clients write one key, the others read it.
     #[default]
     Conflict,
     /// All clients increment one key: read, then compare and swap.
     Counter,
+    /// Each client reads a few keys in turn.
+    Readers,
+    /// Each client writes a few keys in turn.
+    Writers,
 }
 
 impl WorkloadKind {
     /// All kinds, in the order of the menu.
-    pub const ALL: [Self; 4] = [Self::Conflict, Self::Counter, Self::Readers, Self::Writers];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 }
 
 /// The description of a workload.

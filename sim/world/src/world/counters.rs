@@ -6,6 +6,7 @@ use raft_kv::INIT_LOG_INDEX;
 use raft_model::network::MessageInFlight;
 use raft_model::scenario::{Op, Outcome, Reply};
 use serde::Serialize;
+use strum::VariantArray;
 
 use crate::world::client::Request;
 use crate::world::events::HappeningKind;
@@ -14,7 +15,7 @@ use crate::world::events::HappeningKind;
 const MESSAGES: usize = 32;
 
 /// The effect of a fault or of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, VariantArray)]
 #[serde(rename_all = "snake_case")]
 pub enum Effect {
     /// A message was lost.
@@ -63,29 +64,7 @@ pub enum Effect {
 
 impl Effect {
     /// All effects.
-    pub(crate) const ALL: [Self; 21] = [
-        Self::MessageLost,
-        Self::MessageCopied,
-        Self::SnapshotPiece,
-        Self::Refused,
-        Self::Crashed,
-        Self::WriteLost,
-        Self::CrashPointReached,
-        Self::Unsynced,
-        Self::Failed,
-        Self::Resumed,
-        Self::AttemptLost,
-        Self::AttemptCopied,
-        Self::AnswerLost,
-        Self::Retried,
-        Self::OutcomeUnknown,
-        Self::RequestRefused,
-        Self::Written,
-        Self::Swapped,
-        Self::NotSwapped,
-        Self::SeveralPieces,
-        Self::EmptyValue,
-    ];
+    pub(crate) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 }
 
 /// Totals of what happened since the world began.

@@ -2,13 +2,14 @@
 //! faults.
 
 use raft_model::scenario::{Command, DiskFault, Scenario, Settings, Span, TimedCommand};
+use strum::VariantArray;
 
 use crate::model::first_run::first_run;
 
 /// The peer whose disk stalls in `Preset::FailingDisk`.
 pub(super) const SICK_PEER: u64 = 3;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(crate) enum Preset {
     Rack,
     City,
@@ -24,8 +25,7 @@ const fn span(min_us: u64, max_us: u64) -> Span {
 }
 
 impl Preset {
-    pub(super) const ALL: [Self; 6] =
-        [Self::Rack, Self::City, Self::Country, Self::Continents, Self::Wifi, Self::FailingDisk];
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the settings of this preset. The election time-out is much longer than the latency,
     /// because otherwise two peers would often campaign at once. A client writes regularly, so that

@@ -1,6 +1,7 @@
 //! The rows of the settings form, grouped by topic.
 
 use raft_model::scenario::Settings;
+use strum::VariantArray;
 
 use super::form::{Draft, NewRunForm, Number, Problem};
 use super::units::Unit;
@@ -29,7 +30,7 @@ pub(super) struct Row {
     pub(super) control: Control,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(super) enum Group {
     Elections,
     Network,
@@ -85,8 +86,7 @@ const ENGINE: &[Row] = &[
 ];
 
 impl Group {
-    pub(super) const ALL: [Self; 5] =
-        [Self::Elections, Self::Network, Self::Clients, Self::Logs, Self::Engine];
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(super) fn rows(self) -> &'static [Row] {
         match self {

@@ -12,6 +12,7 @@ mod tests;
 mod words;
 
 use raft_model::scenario::{Command, Op, ScenarioError};
+use strum::VariantArray;
 
 use self::words::{Signs, Word, Words, half_width};
 use crate::model::request_keys::keys_of;
@@ -28,7 +29,7 @@ const ABSENT: &str = "-";
 /// Separates the start of a range from its end.
 const RANGE: &str = "..";
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(crate) enum Verb {
     Put,
     Get,
@@ -41,16 +42,7 @@ pub(crate) enum Verb {
 }
 
 impl Verb {
-    pub(crate) const ALL: [Self; 8] = [
-        Self::Put,
-        Self::Get,
-        Self::Delete,
-        Self::Scan,
-        Self::Keys,
-        Self::Cas,
-        Self::Batch,
-        Self::Help,
-    ];
+    pub(crate) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(crate) fn example(self) -> &'static str {
         match self {

@@ -2,8 +2,9 @@
 
 use raft_world::World;
 use raft_world::ready_loop::{Change, Field};
+use strum::VariantArray;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(crate) enum Name {
     Input,
     RawNode,
@@ -39,14 +40,7 @@ pub(crate) enum Name {
 impl Name {
     /// From the top of the picture to its bottom.
     #[rustfmt::skip]
-    pub(crate) const ALL: [Self; 29] = [
-        Self::Input, Self::RawNode,
-        Self::Memory, Self::Timer, Self::RaftLog, Self::First, Self::Last, Self::Term, Self::Vote,
-        Self::Stabled, Self::Committed, Self::Applied, Self::Waiting,
-        Self::Ready, Self::SoftState, Self::HardState, Self::Entries, Self::CommittedEntries, Self::Messages,
-        Self::Persist, Self::Apply, Self::Send, Self::Reply, Self::Advance,
-        Self::Disk, Self::RaftDb, Self::RaftLocalState, Self::KvDb, Self::RaftApplyState,
-    ];
+    pub(crate) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// The fields that the name stands for. Some names are not data, and have none.
     pub(crate) fn fields(self) -> &'static [Field] {

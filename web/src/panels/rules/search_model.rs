@@ -2,6 +2,7 @@
 
 use raft_model::scenario::nemesis::FaultClass;
 use raft_world::search::BugSearchSettings;
+use strum::VariantArray;
 
 use crate::i18n::Lang;
 use crate::model::search_progress::{SearchProgress, SearchStage};
@@ -21,7 +22,7 @@ const ROWS: u64 = 15;
 const BARS: usize = 4;
 
 /// A group of fault classes that the user can choose.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(super) enum FaultKind {
     /// All faults that Raft tolerates. If a bug is chosen, all faults that reveal the bug.
     Every,
@@ -35,16 +36,7 @@ pub(super) enum FaultKind {
 }
 
 impl FaultKind {
-    pub(super) const ALL: [Self; 8] = [
-        Self::Every,
-        Self::Messages,
-        Self::Cuts,
-        Self::Crashes,
-        Self::Clocks,
-        Self::Disks,
-        Self::Clients,
-        Self::Members,
-    ];
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(super) fn classes(self) -> Vec<FaultClass> {
         use FaultClass::*;

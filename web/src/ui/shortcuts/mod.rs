@@ -9,6 +9,8 @@
 mod effect;
 mod focus;
 
+use strum::VariantArray;
+
 pub(crate) use self::effect::{Problem, missing_selection, resolve};
 pub(crate) use self::focus::is_handled_by;
 use crate::i18n::Lang;
@@ -49,7 +51,7 @@ pub(crate) enum ShortcutAction {
 }
 
 /// The topic of a shortcut. Each group is a column of the help.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(crate) enum KeyGroup {
     Time,
     Peers,
@@ -57,7 +59,7 @@ pub(crate) enum KeyGroup {
 }
 
 impl KeyGroup {
-    pub(crate) const ALL: [Self; 3] = [Self::Time, Self::Peers, Self::Rest];
+    pub(crate) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(crate) fn name(self, lang: Lang) -> &'static str {
         match self {

@@ -181,7 +181,7 @@ impl Cluster<'_> {
         (state.open, state.calls) = (Some(request.clone()), 0);
         self.proposals += 1;
         self.record(Action::Client(ClientAction::Request(request).into()));
-        let op = RequestOp::WORDS[op as usize];
+        let op: &str = op.into();
         self.ask(self.now_us, Question::Request { id, client, op, key, value, version }).map(drop)
     }
 

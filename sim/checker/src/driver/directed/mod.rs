@@ -15,6 +15,7 @@ mod store;
 mod table;
 
 use raft_recording::Action;
+use strum::VariantArray;
 
 use self::Feature::{
     Calls, Commands, EmptyPeer, LeaderOfTwo, Members, Pauses, Repeats, Restarts, Service,
@@ -27,7 +28,7 @@ use super::error::ChildError;
 use super::protocol::Hello;
 
 /// An optional part of the protocol, which a program announces in its answer to `hello`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub enum Feature {
     /// Its leaders take commands. Only an unfinished Raft lacks this.
     Commands,
@@ -56,20 +57,7 @@ pub enum Feature {
 }
 
 impl Feature {
-    pub(super) const ALL: [Self; 12] = [
-        Commands,
-        Restarts,
-        Repeats,
-        Calls,
-        Pauses,
-        Snapshots,
-        Service,
-        Transfers,
-        Members,
-        EmptyPeer,
-        LeaderOfTwo,
-        Store,
-    ];
+    pub(super) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(super) fn is_in(self, hello: &Hello) -> bool {
         match self {

@@ -1,6 +1,7 @@
 //! The classes of faults, and the commands that start and end each fault.
 
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 use crate::scenario::command::Command;
 use crate::scenario::faults::{ClientFault, ClockFault, CrashPoint, DiskFault, LinkFault, Links};
@@ -9,7 +10,7 @@ use crate::scenario::rng::WorldRng;
 use crate::scenario::{MemberChange, Op, Role, Scenario, Span, TimedCommand};
 
 /// Faults that are turned on and off together.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, VariantArray)]
 #[serde(rename_all = "snake_case")]
 pub enum FaultClass {
     /// Messages are lost.
@@ -84,41 +85,7 @@ pub enum FaultClass {
 
 impl FaultClass {
     /// Every class, including those that a cluster is not expected to survive.
-    pub const ALL: [Self; 33] = [
-        Self::Loss,
-        Self::Duplicates,
-        Self::Tails,
-        Self::SlowLinks,
-        Self::Replays,
-        Self::OneWayCuts,
-        Self::FlappingCuts,
-        Self::Partitions,
-        Self::Isolation,
-        Self::Bridges,
-        Self::Rings,
-        Self::Omissions,
-        Self::Clogs,
-        Self::Crashes,
-        Self::CrashPoints,
-        Self::MassCrashes,
-        Self::Pauses,
-        Self::Campaigns,
-        Self::Drift,
-        Self::Jumps,
-        Self::Freezes,
-        Self::SlowDisks,
-        Self::FullDisks,
-        Self::DiskErrors,
-        Self::Damage,
-        Self::ClientLoss,
-        Self::ClientCopies,
-        Self::Storms,
-        Self::Members,
-        Self::Transfers,
-        Self::Joins,
-        Self::Settings,
-        Self::Amnesia,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns true if Raft promises to survive the faults of this class.
     pub fn is_survivable(self) -> bool {

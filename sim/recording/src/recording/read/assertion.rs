@@ -21,7 +21,7 @@ pub(super) fn of_note(note: &Node<'_>) -> Option<Assertion> {
 
 fn fact(node: &Node<'_>) -> Result<AssertionFact<Source>> {
     Ok(AssertionFact {
-        kind: AssertionFactKind::ALL[choice(node, "is", AssertionFactKind::WORDS)?],
+        kind: choice(node, "is")?,
         text: required(node, "text", text)?,
         is_asserted: optional(node, "asserted", flag)? == Some(true),
         places: node.get("source").and_then(|it| source(it, PLACES_MAX)).unwrap_or_default(),

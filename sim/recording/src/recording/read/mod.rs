@@ -3,11 +3,13 @@
 mod assertion;
 mod ready;
 
+use std::str::FromStr;
 use std::sync::Arc;
 
 use raft_core::StateRole;
 use raft_model::input::json::{JsonError, JsonKind, JsonProblem, Node, Parser, Value};
 use raft_model::scenario::Moment;
+use strum::VariantNames;
 
 use super::note::{Note, NoteKind};
 use super::raftstore_rule::RaftstoreRule;
@@ -326,11 +328,11 @@ impl Action {
                 peer: must("peer")?,
                 index: must("index")?,
                 holds: must("holds")?,
-                place: BytesIn::ALL[choice(node, "in", BytesIn::WORDS)?],
+                place: choice(node, "in")?,
             },
             "blocked" => Self::Blocked {
                 peer: must("peer")?,
-                how: Blockage::ALL[choice(node, "how", Blockage::WORDS)?],
+                how: choice(node, "how")?,
                 own_lock: matches!(optional(node, "own_lock", flag), Ok(Some(true))),
             },
             other => Self::Client(client_action(node, other)?.into()),
@@ -346,7 +348,7 @@ fn client_action(node: &Node<'_>, name: &str) -> Result<ClientAction> {
         "request" => ClientAction::Request(Request {
             id: must("id")?,
             client: must("client")?,
-            op: RequestOp::ALL[choice(node, "op", RequestOp::WORDS)?],
+            op: choice(node, "op")?,
             key: required(node, "key", text)?.into(),
             value: or_empty("value")?,
             version: version()?,
@@ -359,10 +361,8 @@ fn client_action(node: &Node<'_>, name: &str) -> Result<ClientAction> {
         }
         "call_failed" => ClientAction::CallFailed { id: must("id")? },
         "answer" => {
-            let outcome =
-                node.get("outcome").map(|_| choice(node, "outcome", AnswerOutcome::WORDS));
-            let outcome =
-                outcome.transpose()?.map_or(AnswerOutcome::Ok, |at| AnswerOutcome::ALL[at]);
+            let outcome = node.get("outcome").map(|_| choice(node, "outcome"));
+            let outcome = outcome.unwrap_or(Ok(AnswerOutcome::Ok))?;
             ClientAction::Answer(Answer {
                 id: must("id")?,
                 outcome,
@@ -375,9 +375,9 @@ fn client_action(node: &Node<'_>, name: &str) -> Result<ClientAction> {
 }
 
 /// Reads a field that must be one of `words`, and returns the position of that word.
-fn choice(node: &Node<'_>, name: &str, words: &'static [&'static str]) -> Result<usize> {
+fn choice<T: FromStr + VariantNames>(node: &Node<'_>, name: &str) -> Result<T> {
     let given = required(node, name, word)?;
-    words.iter().position(|it| *it == given).ok_or_else(|| unknown(node, &given, words))
+    given.parse().map_err(|_| unknown(node, &given, T::VARIANTS))
 }
 
 fn state(node: &Node<'_>) -> Result<State> {

@@ -75,7 +75,7 @@ impl ClientAction {
                 let told = match outcome {
                     AnswerOutcome::Ok if value.is_empty() => "OK".into(),
                     AnswerOutcome::Ok | AnswerOutcome::Error => quoted(value),
-                    other => AnswerOutcome::WORDS[*other as usize].into(),
+                    other => <&str>::from(other).into(),
                 };
                 say!(style, "Request {id} returns: {told}", "请求 {id} 结束：{told}")
             }

@@ -2,13 +2,14 @@
 
 use raft_model::scenario::nemesis::FaultClass;
 use raft_model::scenario::{ClockFault, Command, DiskFault, LinkFault, WorldRng};
+use strum::VariantArray;
 
 use super::plan::Plan;
 use super::situation::Cluster;
 use crate::world::World;
 
 /// One step of an aimed run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(super) enum Move {
     /// Cuts off the leader, alone or with a minority.
     CutOffLeader,
@@ -98,39 +99,7 @@ pub(super) enum Focus {
 }
 
 impl Move {
-    const ALL: [Self; 31] = [
-        Self::CutOffLeader,
-        Self::CutOffFollowers,
-        Self::Reconnect,
-        Self::Replace,
-        Self::Challenge,
-        Self::Hold,
-        Self::DeliverLate,
-        Self::Deliver,
-        Self::Duplicate,
-        Self::Crash,
-        Self::Restart,
-        Self::SlowDisk,
-        Self::Members,
-        Self::Transfer,
-        Self::Write,
-        Self::Read,
-        Self::Deafen,
-        Self::Wake,
-        Self::ReadDeposed,
-        Self::Reboot,
-        Self::HoldStranded,
-        Self::WriteStranded,
-        Self::HoldTransfer,
-        Self::DeliverBehindLeader,
-        Self::SlowFollower,
-        Self::ChangeTwoVoters,
-        Self::CutOffOutdated,
-        Self::ChallengeOutdated,
-        Self::SlowClock,
-        Self::Flood,
-        Self::Overtake,
-    ];
+    const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// The fault class that allows this move; none for a client request.
     pub(super) fn class(self) -> Option<FaultClass> {

@@ -9,9 +9,11 @@ use raft_core::eraftpb::{Entry, HardState, MessageType};
 use raft_core::proto::errorpb;
 use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState, RaftMessage};
 use raft_kv::{Batches, Engines, Key, WriteBatch, key_layout};
+use strum::{IntoStaticStr, VariantArray};
 
 /// What a peer does with a `Ready`, in the order of this store.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, VariantArray, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Phase {
     /// Saves the log and applies the committed entries, in one atomic write.
     #[default]
@@ -28,11 +30,11 @@ pub enum Phase {
 
 impl Phase {
     /// All phases in order.
-    pub const ALL: [Self; 5] = [Self::Persist, Self::Send, Self::Answer, Self::Advance, Self::Done];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// The name in links and lessons.
     pub fn code(self) -> &'static str {
-        ["persist", "send", "answer", "advance", "done"][self as usize]
+        self.into()
     }
 
     /// The phase with this [`code`](Self::code).
