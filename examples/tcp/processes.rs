@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
-use std::{env, fs, process, thread};
+use std::thread;
+
+use tempfile::TempDir;
 
 use crate::Result;
 
@@ -18,29 +19,6 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Returns the command that runs a peer with the given arguments.
 pub(crate) type Program = fn(&[String]) -> io::Result<Command>;
-
-/// A folder that is deleted with this value.
-pub(crate) struct TemporaryFolder(pub(crate) PathBuf);
-
-impl TemporaryFolder {
-    pub(crate) fn new() -> io::Result<Self> {
-        static COUNT: AtomicU64 = AtomicU64::new(0);
-        loop {
-            let number = COUNT.fetch_add(1, Ordering::Relaxed);
-            let path = env::temp_dir().join(format!("raft-tcp-{}-{number}", process::id()));
-            match fs::create_dir(&path) {
-                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-                result => return result.map(|()| Self(path)),
-            }
-        }
-    }
-}
-
-impl Drop for TemporaryFolder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
 
 /// A peer's process. It is killed with this value.
 pub(crate) struct Process {
@@ -109,12 +87,12 @@ impl Drop for Process {
 pub(crate) struct Processes {
     program: Program,
     pub(crate) running: BTreeMap<u64, Process>,
-    pub(crate) folder: TemporaryFolder,
+    pub(crate) folder: TempDir,
 }
 
 impl Processes {
     pub(crate) fn new(program: Program) -> Result<Self> {
-        Ok(Self { program, running: BTreeMap::new(), folder: TemporaryFolder::new()? })
+        Ok(Self { program, running: BTreeMap::new(), folder: TempDir::new()? })
     }
 
     pub(crate) fn peer(&mut self, id: u64) -> Result<&mut Process> {
@@ -122,7 +100,7 @@ impl Processes {
     }
 
     pub(crate) fn journal(&self, id: u64) -> PathBuf {
-        self.folder.0.join(format!("{id}.journal"))
+        self.folder.path().join(format!("{id}.journal"))
     }
 
     /// The arguments of one of `count` first members. Only those that run have a known address.
@@ -150,7 +128,7 @@ impl Processes {
     }
 
     pub(crate) fn spawn(&self, args: &str) -> Result<Process> {
-        let mut all = vec!["--data".to_owned(), self.folder.0.display().to_string()];
+        let mut all = vec!["--data".to_owned(), self.folder.path().display().to_string()];
         all.extend(args.split(' ').map(str::to_owned));
         let (output, writer) = io::pipe()?;
         let mut command = (self.program)(&all)?;

@@ -14,15 +14,11 @@ use crate::{built_page, sh, tools};
 /// # Errors
 /// A way to install fails, or its program does not show the finding.
 pub(crate) fn check(project: &Project) -> Result<()> {
-    let folder = env::temp_dir().join(format!("raft-sim-installs-{}", process::id()));
-    sh::empty_folder(&folder)?;
-    let checked = install(project, &folder).and_then(|programs| {
-        let mut script = built_page::script(project, "installed")?;
-        sh::prefix_path(&mut script, &[tools::go().ensure(project)?])?;
-        sh::run(script.env("PROGRAMS", env::join_paths(programs)?))
-    });
-    fs::remove_dir_all(&folder)?;
-    checked
+    let folder = tempfile::tempdir()?;
+    let programs = install(project, folder.path())?;
+    let mut script = built_page::script(project, "installed")?;
+    sh::prefix_path(&mut script, &[tools::go().ensure(project)?])?;
+    sh::run(script.env("PROGRAMS", env::join_paths(programs)?))
 }
 
 /// Returns the paths of the installed programs.

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context as _, Result, bail, ensure};
+use tempfile::NamedTempFile;
 
 use crate::node;
 use crate::project::Project;
@@ -108,12 +109,11 @@ impl Checkers {
         // `tsc` takes either settings from a file or files from its command line.
         let listed: Vec<_> = files.iter().map(|file| root.join(file)).collect();
         let base = self.settings.join("tsconfig.json");
-        let config = self.scratch.join(format!("tsconfig-{}.json", std::process::id()));
+        let config = NamedTempFile::with_suffix_in(".json", &self.scratch)?.into_temp_path();
         fs::write(&config, format!("{{ \"extends\": {base:?}, \"files\": {listed:?} }}"))?;
         // The package `typescript` is an older version, whose API typescript-eslint needs.
         let mut tsc = self.npm_program(root, "typescript-7/bin/tsc");
         let output = tsc.args(["--pretty", "false", "--project"]).arg(&config).output();
-        fs::remove_file(&config)?;
         let output = output.context("cannot start tsc")?;
         let report = String::from_utf8_lossy(&output.stdout);
         ensure!(output.status.success() || report.contains("error TS"), "tsc failed: {report}");
@@ -173,12 +173,12 @@ mod with_checkers {
     #[ignore = "needs the linters: cargo xtask test scripts"]
     fn each_tool_objects_to_its_kind_of_mistake_and_to_nothing_else() {
         let checkers = Checkers::ensure(&Project::find().unwrap()).unwrap();
-        let root = std::env::temp_dir().join(format!("xtask-scripts-{}", std::process::id()));
+        let temporary = tempfile::tempdir().unwrap();
+let root = temporary.path();
         for (file, text, objecting) in FILES {
             fs::create_dir_all(root.join(file).parent().unwrap()).unwrap();
             fs::write(root.join(file), text).unwrap();
-            assert_eq!(checkers.objecting(&root, &[file]).unwrap(), objecting, "{file}");
+            assert_eq!(checkers.objecting(root, &[file]).unwrap(), objecting, "{file}");
         }
-        fs::remove_dir_all(root).unwrap();
     }
 }

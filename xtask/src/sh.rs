@@ -168,13 +168,12 @@ mod tests {
 
     #[test]
     fn a_program_is_found_with_any_of_the_systems_endings() {
-        let dir = env::temp_dir().join(format!("xtask-which-{}", std::process::id()));
-        empty_folder(&dir).unwrap();
+        let temporary = tempfile::tempdir().unwrap();
+let dir = temporary.path();
         for name in ["npm", "npm.cmd"] {
             fs::write(dir.join(name), "").unwrap();
         }
         assert_eq!(find("npm", &[".exe", ".cmd"], dir.as_os_str()), Some(dir.join("npm.cmd")));
-        fs::remove_dir_all(dir).unwrap();
     }
 
     #[test]

@@ -265,10 +265,6 @@ pub(crate) fn trunk_command(
     sh::prefix_path(&mut trunk, tool_dirs)?;
     // Hide trunk's backtrace. It would only push cargo's error message out of view.
     trunk.env("RUST_BACKTRACE", "0");
-    // trunk expects a boolean in NO_COLOR and refuses the usual `NO_COLOR=1`.
-    if env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty()) {
-        trunk.env("NO_COLOR", "true");
-    }
     Ok(trunk)
 }
 

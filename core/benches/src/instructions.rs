@@ -152,7 +152,7 @@ mod instructions {
 
     /// The instructions that a run of this program with these arguments measures.
     fn total(side: &str, workload: &str, count: u64) -> Result<f64> {
-        let file = env::temp_dir().join(format!("raft-bench-callgrind-{}", process::id()));
+        let file = tempfile::NamedTempFile::new()?.into_temp_path();
         let output = Command::new("valgrind")
             .args(["--tool=callgrind", &format!("--callgrind-out-file={}", file.display())])
             .arg("--toggle-collect=*instructions::measured*")
@@ -160,12 +160,10 @@ mod instructions {
             .args([side, workload, &count.to_string()])
             .output()
             .context("valgrind cannot be run")?;
-        let profile =
-            fs::read_to_string(&file).and_then(|text| fs::remove_file(&file).map(|()| text));
         if !output.status.success() {
             bail!("callgrind failed:\n{}", String::from_utf8_lossy(&output.stderr));
         }
-        let profile = profile.context("callgrind's profile cannot be read")?;
+        let profile = fs::read_to_string(&file).context("callgrind's profile cannot be read")?;
         let summary = profile.lines().find_map(|line| line.strip_prefix("summary:"));
         let total = summary.context("callgrind's profile has no summary")?.trim().parse()?;
         ensure!(total > 0.0, "callgrind has not found the function `measured`");

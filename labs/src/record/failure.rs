@@ -1,9 +1,8 @@
 //! Finds the reason of a failure among all that a test and the student's `DPrintf` have printed.
 
 use std::io;
-use std::sync::LazyLock;
 
-use regex_lite::Regex;
+use raft_model::input::without_colours;
 
 const LINES_MAX: usize = 24;
 const LINE_CHARS_MAX: usize = 300;
@@ -17,8 +16,6 @@ const RACE: &str = "WARNING: DATA RACE";
 const APPLY_ERROR: &str = "apply error:";
 /// TinyKV's logger begins the message of `log.Fatalf` with this.
 const FATAL: &str = "[fatal]";
-
-static COLOUR: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new("\x1b\\[[0-9;]*m").ok());
 
 /// The last message that was printed, which is that of `log.Fatalf` if the test ends with one.
 #[derive(Default)]
@@ -66,10 +63,7 @@ pub(super) fn read(
     let (mut stack_max, mut has_testers_reason) = (LINES_MAX, false);
     for line in lines {
         let line = cut(&String::from_utf8_lossy(&line?), REPORT_LINE_CHARS_MAX);
-        let line = match COLOUR.as_ref().filter(|_| line.contains('\x1b')) {
-            Some(colour) => colour.replace_all(&line, "").into_owned(),
-            None => line,
-        };
+        let line = without_colours(&line).into_owned();
         printed.is_skipped |= line.starts_with(&format!("--- SKIP: {test} "));
         let is_first_race = line.contains(RACE) && !std::mem::replace(&mut printed.has_race, true);
         if is_first_race {

@@ -40,12 +40,10 @@ fn each_command_names_the_one_that_reads_a_foreign_file() {
 #[test]
 fn check_names_the_command_for_a_file_that_is_in_no_lab() {
     // The folders around a file are searched for a lab, and this repository has some.
-    let folder = std::env::temp_dir().join(format!("raft-sim-no-lab-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).unwrap();
-    let file = folder.join("history.jsonl");
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("history.jsonl");
     std::fs::copy(sample("0.1.0/clients.history.jsonl"), &file).unwrap();
     let run = run_with(&["check", file.to_str().unwrap()], "");
-    std::fs::remove_dir_all(folder).unwrap();
     assert!(run.code == 2 && run.err.contains("`raft-sim check-history`"), "{run:?}");
 }
 

@@ -23,7 +23,7 @@ use serde::Serialize;
 use wasm_bindgen::prelude::*;
 
 use crate::i18n::Lang;
-use crate::platform::js_values::{caller_error, from_js, parse_json, set, to_js, to_json, to_u64};
+use crate::platform::js_values::{caller_error, from_js, set, to_js, to_json, to_u64};
 use crate::platform::worker::{self, WorkerHandle};
 use crate::session::{Session, SessionAction};
 
@@ -294,7 +294,8 @@ fn run_in_worker(task: &str, resolve: Function, reject: Function) {
     let slot = Rc::new(RefCell::new(None));
     let (answered, failed) = (slot.clone(), slot.clone());
     let on_news = move |text: String| {
-        let news = parse_json(&text).unwrap_or(JsValue::UNDEFINED);
+        let news = serde_json::from_str::<serde_json::Value>(&text).ok();
+        let news = news.and_then(|news| to_js(&news).ok()).unwrap_or_default();
         let _ = resolve.call1(&JsValue::NULL, &news);
         worker::end_later(&answered);
     };

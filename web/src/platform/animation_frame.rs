@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use raft_model::sorting;
 use wasm_bindgen::prelude::*;
+use gloo_events::EventListener;
 
 /// Number of frames in [`FrameTimes`].
 const REMEMBERED: usize = 600;
@@ -68,15 +69,11 @@ pub(crate) async fn next_frame() {
 
 fn watch_visibility(on_hidden: impl Fn() + 'static) {
     let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
-    let target = document.clone();
-    let listener = Closure::<dyn Fn()>::new(move || {
+    let listener = EventListener::new(&document.clone(), "visibilitychange", move |_| {
         if document.hidden() {
             on_hidden();
         }
     });
-    let function = listener.as_ref().unchecked_ref();
-    let _ = target.add_event_listener_with_callback("visibilitychange", function);
-    // The listener lives as long as the page.
     listener.forget();
 }
 

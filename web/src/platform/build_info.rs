@@ -3,7 +3,10 @@
 
 use js_sys::{Function, Reflect};
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, window};
+use web_sys::{Element, Event, window};
+use yew::Callback;
+
+use super::window::listen;
 
 /// The build information of the page. Empty texts in a development build.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -45,10 +48,7 @@ pub fn watch_updates(ready: impl Fn() + 'static) {
     if root().is_some_and(|root| root.has_attribute("data-update")) {
         ready();
     }
-    let listener = Closure::<dyn Fn()>::new(ready).into_js_value();
-    if let Some(window) = window() {
-        let _ = window.add_event_listener_with_callback("raft-update", listener.unchecked_ref());
-    }
+    listen("raft-update", Callback::from(move |_: Event| ready()));
 }
 
 /// Reloads the page with the newer version.

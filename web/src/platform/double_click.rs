@@ -8,8 +8,11 @@
 use std::cell::RefCell;
 
 use wasm_bindgen::JsCast;
-use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlLabelElement, MouseEvent};
+use yew::Callback;
+use gloo_events::EventListenerPhase::Capture;
+
+use super::window::listen_in;
 
 use super::window::is_touched;
 
@@ -55,7 +58,7 @@ impl Click {
 
 pub(crate) fn ignore_second_clicks() {
     let last_heard = RefCell::new(None::<Click>);
-    let listener = Closure::<dyn Fn(MouseEvent)>::new(move |event: MouseEvent| {
+    let heard = Callback::from(move |event: MouseEvent| {
         // A keyboard, a screen reader or a script has pressed the control.
         if event.detail() == 0 {
             return;
@@ -75,11 +78,7 @@ pub(crate) fn ignore_second_clicks() {
             *last = Some(click);
         }
     });
-    if let Some(window) = web_sys::window() {
-        let function = listener.as_ref().unchecked_ref();
-        for kind in ["click", "dblclick"] {
-            let _ = window.add_event_listener_with_callback_and_bool(kind, function, true);
-        }
+    for kind in ["click", "dblclick"] {
+        listen_in(Capture, kind, heard.clone());
     }
-    listener.forget();
 }

@@ -1,20 +1,22 @@
 //! Saves files, and reads files that the user has chosen.
 
-use js_sys::Array;
+use encoding_rs::{Encoding, UTF_8};
+use gloo_timers::callback::Timeout;
+use js_sys::{Array, Uint8Array};
 use raft_model::input::text::{DecodedText, TextError};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, Url, window};
+use web_sys::{Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, TextDecoder, Url, window};
 
 /// How long the object URL of a download stays valid, in milliseconds.
-const SAVE_MS: i32 = 60_000;
+const SAVE_MS: u32 = 60_000;
 
 pub(crate) fn save(name: &str, kind: &str, text: &str) -> Option<()> {
     save_part(name, kind, &JsValue::from_str(text))
 }
 
 pub(crate) fn save_bytes(name: &str, bytes: &[u8]) -> Option<()> {
-    save_part(name, "application/octet-stream", &js_sys::Uint8Array::from(bytes))
+    save_part(name, "application/octet-stream", &Uint8Array::from(bytes))
 }
 
 /// Saves a string, an array of bytes or a blob.
@@ -30,10 +32,8 @@ pub(crate) fn save_part(name: &str, kind: &str, part: &JsValue) -> Option<()> {
     anchor.click();
     // Revoke the URL only after a delay. Some browsers first ask the user where to save the file,
     // and read the data afterwards.
-    let forget = Closure::once_into_js(move || drop(Url::revoke_object_url(&url)));
-    let forget = forget.unchecked_ref();
-    let planned = window()?.set_timeout_with_callback_and_timeout_and_arguments_0(forget, SAVE_MS);
-    planned.ok().map(drop)
+    Timeout::new(SAVE_MS, move || drop(Url::revoke_object_url(&url))).forget();
+    Some(())
 }
 
 /// Saves the element that `selector` finds as an `svg` or `png` file. `www/picture.js` draws it.
@@ -70,21 +70,27 @@ fn check_size(file: &Blob, bytes_max: usize) -> Result<(), ReadError> {
 
 /// Reads a text file of at most `bytes_max` bytes.
 pub(crate) async fn read_text(file: &Blob, bytes_max: usize) -> Result<DecodedText, ReadError> {
-    check_size(file, bytes_max)?;
-    let text = gloo_file::futures::read_as_text(&file.clone().into()).await;
-    let text = text.map_err(|_| ReadError::Unreadable)?;
-    // The browser reports no errors, and a valid file may have U+FFFD, too.
-    let has_errors = text.contains(char::REPLACEMENT_CHARACTER)
-        && str::from_utf8(&read(file, bytes_max).await?).is_err();
+    let bytes = read_in_browser(file, bytes_max).await?;
+    let mark = Encoding::for_bom(&bytes.subarray(0, 3).to_vec());
+    let text = TextDecoder::new_with_label(mark.map_or(UTF_8, |(encoding, _)| encoding).name())
+        .and_then(|decoder| decoder.decode_with_js_u8_array(&bytes))
+        .map_err(|_| ReadError::Unreadable)?;
+    // The decoder reports no errors, and a valid file may have U+FFFD, too.
+    let has_errors =
+        text.contains(char::REPLACEMENT_CHARACTER) && str::from_utf8(&bytes.to_vec()).is_err();
     DecodedText::new(text, has_errors).map_err(ReadError::Text)
 }
 
 /// Reads a file of at most `bytes_max` bytes.
 pub(crate) async fn read(file: &Blob, bytes_max: usize) -> Result<Vec<u8>, ReadError> {
+    Ok(read_in_browser(file, bytes_max).await?.to_vec())
+}
+
+/// The bytes stay outside the wasm memory, which never shrinks.
+async fn read_in_browser(file: &Blob, bytes_max: usize) -> Result<Uint8Array, ReadError> {
     check_size(file, bytes_max)?;
     let buffer = JsFuture::from(file.array_buffer()).await;
-    let buffer = buffer.map_err(|_| ReadError::Unreadable)?;
-    Ok(js_sys::Uint8Array::new(&buffer).to_vec())
+    Ok(Uint8Array::new(&buffer.map_err(|_| ReadError::Unreadable)?))
 }
 
 /// The files of an input or of a drop.
@@ -95,7 +101,7 @@ pub(crate) fn listed(list: Option<FileList>) -> Vec<File> {
 
 /// Copies `text` from wasm memory into a `Blob`.
 pub(crate) fn blob(text: &str) -> Option<Blob> {
-    Blob::new_with_u8_array_sequence(&Array::of1(&js_sys::Uint8Array::from(text.as_bytes()))).ok()
+    Blob::new_with_u8_array_sequence(&Array::of1(&Uint8Array::from(text.as_bytes()))).ok()
 }
 
 /// Loads a file that is published beside the page.

@@ -3,11 +3,14 @@
 //! JavaScript numbers are exact only up to 2⁵³ − 1, but the simulator uses 64 bits. Larger numbers
 //! come in as a `BigInt` or a string, and go out as a string.
 
+use std::io::{self, Write};
+
 use js_sys::{Array, BigInt, JSON, Object, Reflect};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_wasm_bindgen::Serializer;
 use wasm_bindgen::prelude::*;
+use serde_json::ser::Formatter;
 
 /// 2⁵³ − 1, `Number.MAX_SAFE_INTEGER` in JavaScript.
 const SAFE_MAX: u64 = (1 << 53) - 1;
@@ -31,12 +34,21 @@ pub(crate) fn to_js(value: &impl Serialize) -> Result<JsValue, JsValue> {
     if let Ok(value) = value.serialize(&Serializer::json_compatible()) {
         return Ok(value);
     }
-    parse_json(&serde_json::to_string(value).map_err(|error| caller_error(&error.to_string()))?)
+    JSON::parse(&exact_json(value).map_err(|error| caller_error(&error.to_string()))?)
 }
 
-/// Parses JSON. Numbers that would lose digits become strings.
-pub(crate) fn parse_json(json: &str) -> Result<JsValue, JsValue> {
-    JSON::parse(&quote_large(json))
+/// JSON that JavaScript reads without losing digits: numbers above [`SAFE_MAX`] are strings.
+fn exact_json(value: &impl Serialize) -> serde_json::Result<String> {
+    struct QuoteLarge;
+    impl Formatter for QuoteLarge {
+        fn write_u64<W: Write + ?Sized>(&mut self, json: &mut W, number: u64) -> io::Result<()> {
+            let quote = if number > SAFE_MAX { "\"" } else { "" };
+            write!(json, "{quote}{number}{quote}")
+        }
+    }
+    let mut json = Vec::new();
+    value.serialize(&mut serde_json::Serializer::with_formatter(&mut json, QuoteLarge))?;
+    Ok(String::from_utf8_lossy_owned(json))
 }
 
 /// Converts a JavaScript value to `T`. Error messages name the call `raft.<usage>`.
@@ -139,38 +151,6 @@ pub(crate) fn to_u64(value: &JsValue, usage: &str) -> Result<u64, JsValue> {
     })
 }
 
-/// Puts numbers above [`SAFE_MAX`] into quotes.
-fn quote_large(json: &str) -> String {
-    let mut quoted = String::with_capacity(json.len());
-    let (mut copied, mut at, mut in_text) = (0, 0, false);
-    let bytes = json.as_bytes();
-    while at < bytes.len() {
-        match bytes[at] {
-            b'\\' => at += 1,
-            b'"' => in_text = !in_text,
-            b'0'..=b'9' if !in_text => {
-                let rest = &bytes[at..];
-                let is_part =
-                    |byte: &u8| matches!(byte, b'0'..=b'9' | b'.' | b'e' | b'E' | b'+' | b'-');
-                let end = at + rest.iter().position(|byte| !is_part(byte)).unwrap_or(rest.len());
-                if json[at..end].parse().is_ok_and(|number: u64| number > SAFE_MAX) {
-                    quoted.push_str(&json[copied..at]);
-                    quoted.push('"');
-                    quoted.push_str(&json[at..end]);
-                    quoted.push('"');
-                    copied = end;
-                }
-                at = end;
-                continue;
-            }
-            _ => {}
-        }
-        at += 1;
-    }
-    quoted.push_str(&json[copied..]);
-    quoted
-}
-
 pub(crate) fn set(target: &JsValue, name: &str, value: &JsValue) {
     // Setting a property of a plain object cannot fail.
     let _ = Reflect::set(target, &name.into(), value);
@@ -182,12 +162,8 @@ mod tests {
 
     #[test]
     fn only_numbers_that_would_lose_digits_go_out_as_text() {
-        let json = r#"{"seed":9007199254740993,"a":[9007199254740991,1.5,18446744073709551615],"9007199254740993":"\"9007199254740993","e":-7}"#;
-        let quoted = r#"{"seed":"9007199254740993","a":[9007199254740991,1.5,"18446744073709551615"],"9007199254740993":"\"9007199254740993","e":-7}"#;
-        assert_eq!(quote_large(json), quoted);
-        for same in ["", "9007199254740991", r#""\\""#, r#"["é",12345678901234567.5]"#] {
-            assert_eq!(quote_large(same), same);
-        }
-        assert_eq!(quote_large("9007199254740992"), r#""9007199254740992""#);
+        let value = ([SAFE_MAX, SAFE_MAX + 1, u64::MAX], 1.5, -7, "9007199254740993");
+        let json = r#"[[9007199254740991,"9007199254740992","18446744073709551615"],1.5,-7,"9007199254740993"]"#;
+        assert_eq!(exact_json(&value).unwrap(), json);
     }
 }

@@ -2,8 +2,10 @@
 //!
 //! A setting is simply written. Work of the user goes through `storage/kept_work.rs`.
 
-use wasm_bindgen::prelude::*;
-use web_sys::{Storage, window};
+use web_sys::{Event, Storage, window};
+use yew::Callback;
+
+use super::window::listen;
 
 #[derive(Clone, Copy)]
 pub(crate) enum Kept {
@@ -39,11 +41,9 @@ impl Kept {
 
 /// Calls `changed` whenever another tab may have changed localStorage.
 pub(crate) fn watch_other_tabs(changed: impl Fn() + 'static) {
-    let Some(window) = window() else { return };
-    let listener = Closure::<dyn Fn()>::new(changed);
+    let changed = Callback::from(move |_: Event| changed());
     // A page in the back/forward cache misses the `storage` events.
     for event in ["storage", "pageshow"] {
-        let _ = window.add_event_listener_with_callback(event, listener.as_ref().unchecked_ref());
+        listen(event, changed.clone());
     }
-    listener.forget();
 }

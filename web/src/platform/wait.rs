@@ -1,16 +1,17 @@
 //! Futures that wait for time to pass, or for the state of the page to change.
 
 use std::cell::Cell;
-use std::rc::Rc;
 
-use js_sys::{Function, Promise, Reflect};
-use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use futures_util::future::{Either, select};
+use gloo_events::EventListener;
+use gloo_timers::future::TimeoutFuture;
+use js_sys::Reflect;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{Document, window};
 use yew::platform::pinned::oneshot;
 
 /// Pauses before each retry, in milliseconds.
-const PAUSES_MS: [i32; 4] = [0, 100, 500, 2_000];
+const PAUSES_MS: [u32; 4] = [0, 100, 500, 2_000];
 
 /// Counts the retries of an operation.
 #[derive(Debug, Default)]
@@ -23,7 +24,7 @@ impl Retries {
         let Some(&pause_ms) = PAUSES_MS.get(self.0) else { return false };
         self.0 += 1;
         if pause_ms > 0 {
-            sleep(pause_ms).await;
+            TimeoutFuture::new(pause_ms).await;
             until_visible().await;
         }
         true
@@ -45,11 +46,6 @@ impl TaskQueue {
         }
         task.await;
     }
-}
-
-/// Resolves after `ms` milliseconds, or later in a busy or hidden page.
-pub(crate) async fn sleep(ms: i32) {
-    until_called(|resolve| call_after(ms, resolve)).await;
 }
 
 /// Resolves when the user really opens the page. A browser may load the page in advance
@@ -74,52 +70,21 @@ pub(crate) async fn until_visible() {
 
 /// Runs `work`. Resolves to true when it is done, or to false after `ms` milliseconds. The work
 /// continues in both cases.
-pub(crate) async fn with_timeout(ms: i32, work: impl Future<Output = ()> + 'static) -> bool {
-    let done = Rc::new(Cell::new(false));
-    let note = Rc::clone(&done);
-    until_called(move |resolve| {
-        call_after(ms, resolve);
-        let resolve = resolve.clone();
-        spawn_local(async move {
-            work.await;
-            note.set(true);
-            let _ = resolve.call0(&JsValue::NULL);
-        });
-    })
-    .await;
-    done.get()
+pub(crate) async fn with_timeout(ms: u32, work: impl Future<Output = ()> + 'static) -> bool {
+    let (sender, done) = oneshot::channel();
+    spawn_local(async move {
+        work.await;
+        let _ = sender.send(());
+    });
+    matches!(select(done, TimeoutFuture::new(ms)).await, Either::Left(_))
 }
 
 /// Waits for events of the document while `waits` returns true.
-async fn until(event: &str, waits: impl Fn(&Document) -> bool) {
+async fn until(event: &'static str, waits: impl Fn(&Document) -> bool) {
     let Some(document) = window().and_then(|window| window.document()) else { return };
     while waits(&document) {
-        let mut listener = None;
-        until_called(|resolve| {
-            let added = document.add_event_listener_with_callback(event, resolve);
-            listener = added.is_ok().then(|| resolve.clone());
-        })
-        .await;
-        if let Some(listener) = listener {
-            let _ = document.remove_event_listener_with_callback(event, &listener);
-        }
+        let (sender, heard) = oneshot::channel();
+        let _listener = EventListener::once(&document, event, |_| _ = sender.send(()));
+        let _ = heard.await;
     }
-}
-
-pub(crate) fn call_after(ms: i32, call: &Function) {
-    if let Some(window) = window() {
-        let _ = window.set_timeout_with_callback_and_timeout_and_arguments_0(call, ms);
-    }
-}
-
-/// Passes a callback to `start`, and resolves when this callback is called.
-pub(crate) async fn until_called(start: impl FnOnce(&Function)) {
-    let mut start = Some(start);
-    let promise = Promise::new(&mut |resolve, _| {
-        if let Some(start) = start.take() {
-            start(&resolve);
-        }
-    });
-    // The promise is never rejected.
-    let _ = JsFuture::from(promise).await;
 }

@@ -4,6 +4,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlElement, MediaQueryListEvent, MouseEvent, window};
 use yew::Callback;
+use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 
 /// The media query for small screens.
 const NARROW: &str = "(max-width: 767px), (max-height: 499px)";
@@ -101,7 +102,7 @@ pub(crate) fn close_popups(clicked: Option<&Element>) {
 /// Removes the focus from a button after a mouse click, so that Space works as a page shortcut
 /// again. A button keeps the focus if it is in a dialog or menu, or if it opens a pop-up.
 pub(crate) fn release_focus_of_clicked_buttons() {
-    let listener = Closure::<dyn Fn(MouseEvent)>::new(|event: MouseEvent| {
+    let heard = Callback::from(|event: MouseEvent| {
         let clicked = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let button =
             clicked.and_then(|it| it.closest("button, input[type=checkbox]").ok().flatten());
@@ -115,12 +116,8 @@ pub(crate) fn release_focus_of_clicked_buttons() {
             let _ = button.unchecked_into::<HtmlElement>().blur();
         }
     });
-    if let Some(window) = window() {
-        let function = listener.as_ref().unchecked_ref();
-        // Listen in the capture phase, because some buttons stop the event's propagation.
-        let _ = window.add_event_listener_with_callback_and_bool("click", function, true);
-    }
-    listener.forget();
+    // Some buttons stop the event's propagation.
+    listen_in(EventListenerPhase::Capture, "click", heard);
 }
 
 /// Focuses the first element that matches, after the next repaint.
@@ -148,12 +145,9 @@ fn focus_within(frames: u32, selector: &'static str) {
 fn watch_media(question: &str, changed: Callback<bool>) -> bool {
     let query = window().and_then(|window| window.match_media(question).ok().flatten());
     let Some(query) = query else { return false };
-    let listener =
-        Closure::<dyn Fn(MediaQueryListEvent)>::new(move |event: MediaQueryListEvent| {
-            changed.emit(event.matches());
-        });
-    let function = listener.as_ref().unchecked_ref();
-    let _ = query.add_event_listener_with_callback("change", function);
+    let listener = EventListener::new(&query, "change", move |event| {
+        changed.emit(event.unchecked_ref::<MediaQueryListEvent>().matches());
+    });
     listener.forget();
     query.matches()
 }
@@ -165,13 +159,19 @@ pub(crate) fn reload() {
 }
 
 /// Adds an event listener to the window. The listener is never removed.
-pub(crate) fn listen<E: wasm_bindgen::convert::FromWasmAbi + 'static>(
-    event: &str,
+pub(crate) fn listen<E: JsCast + 'static>(event: &'static str, heard: Callback<E>) {
+    listen_in(EventListenerPhase::Bubble, event, heard);
+}
+
+pub(crate) fn listen_in<E: JsCast + 'static>(
+    phase: EventListenerPhase,
+    event: &'static str,
     heard: Callback<E>,
 ) {
     let Some(window) = window() else { return };
-    let listener = Closure::<dyn Fn(E)>::new(move |event| heard.emit(event));
-    let function = listener.as_ref().unchecked_ref();
-    let _ = window.add_event_listener_with_callback(event, function);
+    let options = EventListenerOptions { phase, passive: false };
+    let listener = EventListener::new_with_options(&window, event, options, move |event| {
+        heard.emit(event.clone().unchecked_into());
+    });
     listener.forget();
 }

@@ -1,11 +1,12 @@
 //! Loads the deferred code for an action, and tells the user why that action waits or fails.
 
-use wasm_bindgen::JsValue;
+use std::future::pending;
+
+use yew::platform::pinned::oneshot;
 
 use super::launch_options::LaunchOptions;
 use super::{Notice, NoticeKind, RecordingAction, Session, WRITE};
 use crate::platform::deferred_code::DeferredCode;
-use crate::platform::wait;
 
 impl LaunchOptions {
     pub(crate) fn needs_deferred_code(&self) -> bool {
@@ -30,8 +31,11 @@ impl Session {
             self.remove_notice(&NoticeKind::CodeLoads);
             if has_failed {
                 self.show_notice(NoticeKind::CodeNotLoaded);
-                wait::until_called(|resume| drop(self.retry_loading.replace(Some(resume.clone()))))
-                    .await;
+                let (resume, resumed) = oneshot::channel();
+                self.retry_loading.replace(Some(resume));
+                if resumed.await.is_err() {
+                    pending::<()>().await;
+                }
             }
         }
     }
@@ -42,8 +46,7 @@ impl Session {
         if notice.kind == NoticeKind::NoGallery {
             self.want_gallery();
         } else if let Some(resume) = self.retry_loading.take() {
-            // It resolves a promise, which cannot throw.
-            let _ = resume.call0(&JsValue::NULL);
+            let _ = resume.send(());
         }
     }
 }

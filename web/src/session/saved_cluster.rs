@@ -30,7 +30,7 @@ const STORAGES: [Kept; 2] = [Kept::ForThisTab, Kept::ForAllTabs];
 const WATCH_MS: f64 = 400.0;
 
 /// The time that the page waits for the saved cluster before it shows another run, in milliseconds.
-const PATIENCE_MS: i32 = 3_000;
+const PATIENCE_MS: u32 = 3_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct OpenOptions {

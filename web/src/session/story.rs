@@ -18,7 +18,7 @@ use crate::storage::story_disks;
 /// The key in sessionStorage that is set while the story waits for a reload.
 const WAITS_FOR_RELOAD: &str = "raft-playground-story-reload";
 /// How long the story waits for the browser before it goes on without IndexedDB.
-const PATIENCE_MS: i32 = 5_000;
+const PATIENCE_MS: u32 = 5_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum StoryDisks {

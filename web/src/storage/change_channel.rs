@@ -3,26 +3,8 @@
 //! The message has no content. Other tabs read the database, where they see only complete
 //! transactions.
 
-use js_sys::Function;
 use wasm_bindgen::prelude::*;
-
-#[wasm_bindgen]
-extern "C" {
-    /// Our own binding. The binding in `web-sys` includes more than we need.
-    type BroadcastChannel;
-
-    #[wasm_bindgen(catch, constructor)]
-    fn new(name: &str) -> Result<BroadcastChannel, JsValue>;
-
-    #[wasm_bindgen(catch, method, js_name = postMessage)]
-    fn post_message(this: &BroadcastChannel, message: &JsValue) -> Result<(), JsValue>;
-
-    #[wasm_bindgen(method, setter)]
-    fn set_onmessage(this: &BroadcastChannel, listener: Option<&Function>);
-
-    #[wasm_bindgen(method)]
-    fn close(this: &BroadcastChannel);
-}
+use web_sys::BroadcastChannel;
 
 /// A `BroadcastChannel` with the name of the database. None if the browser has no such channels.
 pub(super) struct ChangeChannel(Option<BroadcastChannel>);

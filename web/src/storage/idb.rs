@@ -10,6 +10,8 @@ use web_sys::{
     Event, IdbDatabase, IdbFactory, IdbKeyRange, IdbObjectStore, IdbOpenDbRequest, IdbRequest,
     IdbTransaction, IdbVersionChangeEvent,
 };
+use futures_util::future::{Either, select};
+use gloo_timers::future::TimeoutFuture;
 
 use super::engine::Engine;
 use super::error::{BrowserError, OpenError};
@@ -24,7 +26,7 @@ pub(super) const SEQUENCE: &str = "sequence";
 pub(super) const PEER_CHECKSUMS: &str = "seals";
 
 /// Time limit for the deletion of a database, in milliseconds.
-const DELETE_MS: i32 = 2_000;
+const DELETE_MS: u32 = 2_000;
 
 /// 2⁵³ − 1, `Number.MAX_SAFE_INTEGER` in JavaScript.
 pub(super) const NUMBER_MAX: u64 = (1 << 53) - 1;
@@ -138,9 +140,11 @@ pub(super) async fn delete_database(name: &str) -> Result<bool, OpenError> {
     });
     // Chromium reports `blocked` only after the other tabs have answered, and a frozen tab does not
     // answer. So stop waiting after a time limit.
-    let late = Promise::new(&mut |resolve, _| wait::call_after(DELETE_MS, &resolve));
-    let first = Promise::race(&Array::of3(&blocked, &deleted, &late));
-    let event = JsFuture::from(first).await.map_err(|_| failure(&request))?;
+    let first = JsFuture::from(Promise::race(&Array::of2(&blocked, &deleted)));
+    let Either::Left((event, _)) = select(first, TimeoutFuture::new(DELETE_MS)).await else {
+        return Ok(false);
+    };
+    let event = event.map_err(|_| failure(&request))?;
     Ok(Reflect::get(&event, &"type".into()).is_ok_and(|kind| kind == "success"))
 }
 

@@ -9,6 +9,7 @@ use std::rc::Rc;
 use js_sys::{Array, Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
+use gloo_timers::future::TimeoutFuture;
 
 use super::error::{BrowserError, DiskLost, OpenError};
 use super::loss_monitor::LossMonitor;
@@ -17,9 +18,9 @@ use crate::platform::wait;
 /// The number of attempts before the lock is reported as held. A tab that is being reloaded or
 /// closed keeps its lock for a moment.
 const TRIES: u32 = 10;
-const PAUSE_MS: i32 = 100;
+const PAUSE_MS: u32 = 100;
 /// Interval at which a waiting tab asks who holds the lock, in milliseconds.
-const WATCH_MS: i32 = 500;
+const WATCH_MS: u32 = 500;
 
 #[wasm_bindgen]
 extern "C" {
@@ -87,7 +88,7 @@ pub(super) async fn acquire(
                 Some(false) => mode = LockRequest::Steal,
             }
         }
-        wait::sleep(PAUSE_MS).await;
+        TimeoutFuture::new(PAUSE_MS).await;
     }
     Err(OpenError::Held)
 }
@@ -157,7 +158,7 @@ pub(super) async fn until_free(name: &str, is_over: impl Fn() -> bool) -> bool {
     while !is_over() {
         match is_held(&manager, name).await {
             None => return false,
-            Some(true) => wait::sleep(WATCH_MS).await,
+            Some(true) => TimeoutFuture::new(WATCH_MS).await,
             Some(false) => return !is_over(),
         }
     }

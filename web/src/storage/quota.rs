@@ -1,8 +1,9 @@
 //! The persistence and size of the browser's storage, as information for the user.
 
-use js_sys::{Function, Promise, Reflect};
+use js_sys::Promise;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
+use web_sys::StorageManager;
 
 use super::idb;
 
@@ -26,13 +27,13 @@ pub struct StorageEstimate {
 
 impl Persistence {
     pub async fn current() -> Self {
-        Self::from_answer(call("persisted").await)
+        Self::from_answer(call(StorageManager::persisted).await)
     }
 
     /// Asks the browser to keep the clusters until the user deletes them. Some browsers show a
     /// permission prompt, so call this only after an action of the user.
     pub async fn request() -> Self {
-        Self::from_answer(call("persist").await)
+        Self::from_answer(call(StorageManager::persist).await)
     }
 
     fn from_answer(answer: Option<JsValue>) -> Self {
@@ -47,20 +48,13 @@ impl Persistence {
 impl StorageEstimate {
     /// None if the browser gives no estimate.
     pub async fn current() -> Option<Self> {
-        let estimate = call("estimate").await?;
-        let number = |name: &str| {
-            let value = Reflect::get(&estimate, &name.into()).ok()?;
-            idb::to_u64(&value)
-        };
-        Some(Self { used: number("usage")?, quota: number("quota")? })
+        let estimate: web_sys::StorageEstimate = call(StorageManager::estimate).await?.unchecked_into();
+        let whole = |bytes: Option<f64>| idb::to_u64(&bytes?.into());
+        Some(Self { used: whole(estimate.get_usage())?, quota: whole(estimate.get_quota())? })
     }
 }
 
-/// Calls a method of `navigator.storage`. None if it is missing or fails.
-async fn call(method: &str) -> Option<JsValue> {
-    let navigator = web_sys::window()?.navigator();
-    let storage = Reflect::get(&navigator, &"storage".into()).ok()?;
-    let method: Function = Reflect::get(&storage, &method.into()).ok()?.dyn_into().ok()?;
-    let promise: Promise = method.call0(&storage).ok()?.dyn_into().ok()?;
-    JsFuture::from(promise).await.ok()
+/// None if the method fails, or if there is no `navigator.storage`, as without https.
+async fn call(method: fn(&StorageManager) -> Result<Promise, JsValue>) -> Option<JsValue> {
+    JsFuture::from(method(&web_sys::window()?.navigator().storage()).ok()?).await.ok()
 }

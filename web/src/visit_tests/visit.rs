@@ -7,6 +7,7 @@ use raft_model::scenario::{
 };
 use raft_world::World;
 use raft_world::timeline::random_faults;
+use raft_model::scenario::WorldRng;
 
 use super::oracle::Panels;
 use super::table::OpenTable;
@@ -38,7 +39,7 @@ pub(super) struct Visit {
     pub(super) table: Option<OpenTable>,
     /// The number of random faults on the branch, when they were last stopped.
     pub(super) random_faults: usize,
-    random: u64,
+    random: WorldRng,
     /// After a wiped disk nothing is called safe, so most visitors leave that alone.
     breaks_disks: bool,
 }
@@ -59,7 +60,7 @@ impl Visit {
             faults: Vec::new(),
             entries: Vec::new(),
             random_faults: 0,
-            random: seed,
+            random: WorldRng::new(seed),
             breaks_disks: seed.is_multiple_of(5),
         }
     }
@@ -100,9 +101,7 @@ impl Visit {
     }
 
     pub(super) fn below(&mut self, bound: u64) -> u64 {
-        self.random =
-            self.random.wrapping_mul(0x5851_F42D_4C95_7F2D).wrapping_add(0x9E37_79B9_7F4A_7C15);
-        (self.random >> 33) % bound.max(1)
+        self.random.below(bound.max(1))
     }
 
     fn pick<T>(&mut self, all: Vec<T>) -> Option<T> {

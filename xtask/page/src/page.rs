@@ -300,12 +300,11 @@ mod tests {
 
     #[test]
     fn html_that_the_policy_forbids_is_refused() {
-        let folder = env::temp_dir().join(format!("raft-page-{}", std::process::id()));
-        fs::create_dir_all(&folder).unwrap();
+        let temporary = tempfile::tempdir().unwrap();
+let folder = temporary.path();
         fs::write(folder.join(INDEX), "<html><head></head><p style=\"color: red\"></p></html>")
             .unwrap();
-        let error = assemble(&folder, &program(), None, &[]).unwrap_err().to_string();
-        fs::remove_dir_all(&folder).unwrap();
+        let error = assemble(folder, &program(), None, &[]).unwrap_err().to_string();
         assert!(error.contains("style=") && error.contains("forbids"), "{error}");
     }
 }

@@ -59,7 +59,8 @@ mod tests {
 
     #[test]
     fn a_step_runs_again_after_any_change_of_its_files_and_after_a_failure() {
-        let folder = env::temp_dir().join(format!("raft-page-reuse-{}", std::process::id()));
+        let temporary = tempfile::tempdir().unwrap();
+let folder = temporary.path();
         let (sources, output) = (folder.join("sources"), folder.join("output"));
         fs::create_dir_all(sources.join("deep")).unwrap();
         let (a, b) = (sources.join("deep/a"), sources.join("b"));
@@ -84,6 +85,5 @@ mod tests {
             change();
             assert_eq!([runs(), runs()], [true, false], "change {number}");
         }
-        fs::remove_dir_all(folder).unwrap();
     }
 }

@@ -179,8 +179,8 @@ mod tests {
 
     #[test]
     fn an_unfinished_install_is_not_a_tool() {
-        let dir = std::env::temp_dir().join(format!("xtask-stage-{}", std::process::id()));
-        let home = dir.join("trunk-1");
+        let dir = tempfile::tempdir().unwrap();
+        let home = dir.path().join("trunk-1");
         let stage = Stage::new(&home).unwrap();
         let bin = trunk().bin_dir(&stage.root);
         fs::create_dir_all(&bin).unwrap();
@@ -188,6 +188,5 @@ mod tests {
         assert_eq!(trunk().in_home(&home), None);
         stage.publish(&home).unwrap();
         assert_eq!(trunk().in_home(&home), Some(home.join("bin")));
-        remove(&dir).unwrap();
     }
 }

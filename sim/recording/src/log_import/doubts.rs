@@ -12,7 +12,6 @@ use raft_model::say;
 use raft_model::scenario::TextStyle;
 use strum::{IntoStaticStr, VariantArray};
 
-use crate::recording::peer_name::ETCD_LOG;
 use crate::recording::{Action, Finding, Recording, Symptom};
 
 /// Something that was guessed while a log was read. The recording's first line keeps it.

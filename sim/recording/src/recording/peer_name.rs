@@ -5,7 +5,7 @@ use std::fmt;
 use super::Recording;
 
 /// The key under which a recording's first line says that it comes from etcd's log.
-pub(crate) const ETCD_LOG: &str = "etcd_log";
+const ETCD_LOG: &str = "etcd_log";
 
 /// How the numbers of peers are written.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 use raft_checker::verdict::Colour;
 use serde_json::json;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 use self::site::Site;
 use crate::args::{OpenArgs, PORT};
@@ -36,11 +37,7 @@ pub(crate) fn open(args: &OpenArgs, out: &Output) -> Result<u8, String> {
 
 /// Serves the page, and opens it with a view setting.
 pub(crate) fn with_view(name: &str, value: &str, out: &Output) -> Result<u8, String> {
-    let escaped = |byte: u8| match byte.is_ascii_alphanumeric() {
-        true => char::from(byte).to_string(),
-        false => format!("%{byte:02X}"),
-    };
-    let value: String = value.bytes().map(escaped).collect();
+    let value = utf8_percent_encode(value, NON_ALPHANUMERIC);
     serve(page::files(out)?, &OpenArgs::default(), &format!("#{name}={value}"), out)
 }
 

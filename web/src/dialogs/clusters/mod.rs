@@ -28,7 +28,7 @@ use crate::widgets::icon::{Icon, icon};
 use crate::widgets::term_strip::term_strip;
 
 /// The time after which the dialog reports that the storage is busy, in milliseconds.
-const PATIENCE_MS: i32 = 4_000;
+const PATIENCE_MS: u32 = 4_000;
 
 /// The saved clusters, and the state of the browser's storage.
 #[derive(Clone, Debug, PartialEq)]

@@ -9,6 +9,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
+use gloo_timers::callback::Timeout;
 
 use super::geometry::{Layout, Point, tenths};
 use super::tooltip::{MessagePlaces, NEAR};
@@ -21,7 +22,7 @@ const SLACK: i32 = 12;
 /// The radius of a fingertip, in pixels.
 const FINGER: f64 = 22.0;
 /// The duration of a long press, which opens the menu, in milliseconds.
-const LONG_MS: i32 = 500;
+const LONG_MS: u32 = 500;
 
 /// The picture's pointer handlers, and the elements that they show: the drag line and the context
 /// menu.
@@ -317,13 +318,10 @@ fn target_of(element: &Element) -> Option<Selection> {
 /// Emits `open` after `LONG_MS`, unless the counter `rest` has changed by then.
 fn later(rest: &Rc<Cell<u32>>, open: Callback<()>) {
     let (now, rest) = (rest.get(), Rc::clone(rest));
-    let done = Closure::once_into_js(move || {
+    let timeout = Timeout::new(LONG_MS, move || {
         if rest.get() == now {
             open.emit(());
         }
     });
-    if let Some(window) = web_sys::window() {
-        let _ = window
-            .set_timeout_with_callback_and_timeout_and_arguments_0(done.unchecked_ref(), LONG_MS);
-    }
+    timeout.forget();
 }

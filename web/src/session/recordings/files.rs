@@ -9,6 +9,7 @@ use raft_recording::Recording;
 use raft_recording::log_import::{self, Patterns, Run, runs_in};
 use raft_world::sharing::SharedRun;
 use web_sys::{Blob, File};
+use gloo_timers::future::TimeoutFuture;
 
 use super::notice::{RecordingNotice, Refusal};
 use super::plain_log::{PlainLog, PlayedLog};
@@ -24,7 +25,7 @@ const BYTES_MAX: usize = 200 << 20;
 /// Before the page reads a file with more bytes than this, it shows a notice. It then waits
 /// `DRAW_MS`, so that the browser can draw the notice.
 const LONG_BYTES: f64 = 2e6;
-const DRAW_MS: i32 = 50;
+const DRAW_MS: u32 = 50;
 /// The file of the example recording, beside `index.html`.
 const EXAMPLE_FILE: &str = "example-recording.jsonl";
 /// The name of a text that was pasted.
@@ -169,7 +170,7 @@ impl Session {
     async fn read_text(&self, blob: &Blob) -> Result<String, Refusal> {
         if blob.size() > LONG_BYTES {
             self.tell(RecordingNotice::Reading);
-            wait::sleep(DRAW_MS).await;
+            TimeoutFuture::new(DRAW_MS).await;
         }
         let text = files::read_text(blob, BYTES_MAX).await;
         // The notice stays on the screen while the caller parses the text, because parsing blocks

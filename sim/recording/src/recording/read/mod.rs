@@ -215,7 +215,7 @@ impl Header {
         self.fails_elsewhere |= matches!(optional(node, "fails_elsewhere", flag), Ok(Some(true)));
         let rules = optional(node, "raftstore_rules", |all| list(all, text)).ok().flatten();
         self.raftstore_rules
-            .extend(rules.iter().flatten().filter_map(|it| RaftstoreRule::named(it)));
+            .extend(rules.iter().flatten().filter_map(|it| it.parse::<RaftstoreRule>().ok()));
         if let Some(&[understood, all]) = optional(node, "understood", numbers)?.as_deref() {
             self.understood = Some([understood, all]);
         }
