@@ -84,24 +84,6 @@ test("idle tabs follow the draft, the attempt and the patterns", async (t) => {
   assert.deepEqual(browser.errors, []);
 });
 
-test("a draft that a tab of 0.7.0 overwrites comes back with Undo", async (t) => {
-  const { tab } = await start(t);
-  const [first, second] = [await tab(), await tab()];
-  await field(await write(first), "Title").fill("Week nine");
-  await shows(await write(second), "Week nine");
-  const older = await stored(second, DRAFT);
-  await field(first, "Title").fill("Week ten");
-  await shows(second, "Week ten");
-  // More edits than the page keeps Undos.
-  for (let week = 1; week <= 25; week++) {
-    await second.evaluate(([key, text]) => localStorage.setItem(key, text), [DRAFT, older.replace("nine", week)]);
-    await shows(first, `Week ${week}`);
-  }
-  await undo(first);
-  await shows(first, "Week ten");
-  assert.equal((await draft(first)).scene.title, "Week ten");
-});
-
 test("a tab that has missed a change overwrites nothing, and offers its own work", async (t) => {
   const { browser, tab } = await start(t);
   await missStorageEvents(browser.context);

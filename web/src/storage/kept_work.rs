@@ -16,9 +16,6 @@ pub(crate) struct KeptWork {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum OwnCopy {
     Read,
-    /// Taken over from a tab of 0.7.0 or earlier. Its further edits need no Undo: one for each key
-    /// would push out the Undo that holds this tab's work.
-    Unannounced,
     Written,
     Unsaved,
 }
@@ -59,14 +56,12 @@ impl KeptWork {
         if stored == self.seen {
             return None;
         }
-        let is_unannounced = stored.as_ref().is_some_and(|text| !self.was_announced(text));
         let needs_undo = match self.own_copy {
-            OwnCopy::Read => is_unannounced && self.seen.is_some(),
-            OwnCopy::Unannounced => false,
-            OwnCopy::Written => is_unannounced || stored.is_none(),
+            OwnCopy::Read => false,
+            OwnCopy::Written => stored.is_none(),
             OwnCopy::Unsaved => true,
         };
-        self.own_copy = if is_unannounced { OwnCopy::Unannounced } else { OwnCopy::Read };
+        self.own_copy = OwnCopy::Read;
         self.seen = stored;
         Some(ChangedElsewhere { needs_undo })
     }
@@ -77,29 +72,12 @@ impl KeptWork {
         if self.follow().is_some() && self.seen.is_some() && self.seen != text {
             return Some(ChangedElsewhere { needs_undo: true });
         }
-        let is_stored = |text: &String| self.text() == Some(text) || self.announce_and_set(text);
+        let is_stored = |text: &String| self.text() == Some(text) || work_mirror::set(&self.key, text);
         match text.filter(is_stored) {
             Some(text) => (self.seen, self.own_copy) = (Some(text), OwnCopy::Written),
             None => self.own_copy = OwnCopy::Unsaved,
         }
         None
-    }
-
-    /// A tab of 0.7.0 or earlier writes without reading first, and announces nothing. The replaced
-    /// text is named, too, because another tab may look between the two writes.
-    fn announce_and_set(&self, text: &str) -> bool {
-        let checksums = [self.text().unwrap_or_default(), text].map(checksum).join(" ");
-        Kept::ForAllTabs.set(&self.announcement_key(), &checksums);
-        work_mirror::set(&self.key, text)
-    }
-
-    fn was_announced(&self, text: &str) -> bool {
-        let checksums = Kept::ForAllTabs.get(&self.announcement_key()).unwrap_or_default();
-        checksums.split(' ').any(|it| it == checksum(text))
-    }
-
-    fn announcement_key(&self) -> String {
-        format!("checksums-of-{}", self.key)
     }
 
     /// Call [`follow`](Self::follow) first, so that the Undo holds what is removed.
@@ -108,8 +86,4 @@ impl KeptWork {
         work_mirror::copy(&self.key);
         (self.seen, self.own_copy) = (None, OwnCopy::Read);
     }
-}
-
-fn checksum(text: &str) -> String {
-    crc32fast::hash(text.as_bytes()).to_string()
 }

@@ -1,8 +1,6 @@
 //! Members that have lost their disks are replaced.
 
 use super::*;
-use crate::identity::Contact;
-use crate::wire::{Body, Control, Greeting, Header, Packet};
 
 #[test]
 fn a_member_that_lost_its_disk_stops_and_is_replaced_at_its_address() {
@@ -95,41 +93,5 @@ fn a_copy_of_another_members_folder_does_not_start_with_the_usual_command_line()
         cluster.restart(copy);
         assert!(matches!(cluster.machines[copy].error, Some(Error::Config(_))));
         assert_eq!(cluster.members().count(), 2);
-    }
-}
-
-#[test]
-fn a_wiped_founder_of_release_0_7_is_asked_to_join_once_it_is_removed() {
-    for is_removed in [false, true] {
-        let mut cluster = Cluster::of_three(0);
-        cluster.wipe(2);
-        if is_removed {
-            cluster.ask(0, Request::Remove(3)).unwrap();
-        }
-        cluster.pass(40).unwrap();
-        // Its packets stay in the network.
-        cluster.machines[2].paused_until_ms = u64::MAX;
-        let greeting = Greeting {
-            own: Contact { address: address(2), disk: 7, ..Contact::default() },
-            founders: THREE.map(address).into(),
-            others: Default::default(),
-            program: None,
-            awaited_voters: 0,
-            digest: None,
-            running: None,
-        };
-        let header = Header { cluster: 0, from: 3, from_disk: 7, to: 1, to_disk: 0 };
-        let packet = Packet { header, body: Body::Control(Control::Greeting(greeting)) };
-        cluster.network.send(cluster.now_ms, 2, &address(0), packet);
-        cluster.pass(40).unwrap();
-        let (mut greetings, mut refusals) = (0, 0);
-        while let Some(Packet { header, body }) = cluster.network.receive(u64::MAX, 2) {
-            match body {
-                Body::Control(Control::Greeting(_)) if header.to == 0 => greetings += 1,
-                Body::Control(Control::Refusal(_)) => refusals += 1,
-                _ => {}
-            }
-        }
-        assert!(if is_removed { greetings > 1 && refusals == 0 } else { refusals == 1 });
     }
 }
