@@ -10,8 +10,32 @@ permissions:
   contents: read
 
 jobs:
+  # A private copy pays for its minutes, and a commit needs only one night. A manual run always runs.
+  due:
+    if: github.event_name != 'schedule' || !github.event.repository.private
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    permissions:
+      actions: read
+    outputs:
+      earlier-runs: ${{ steps.ask.outputs.count }}
+    steps:
+      - id: ask
+        name: Count the earlier nights of this commit
+        run: |
+          count=0
+          if [ "$GITHUB_EVENT_NAME" = schedule ]; then
+            runs="repos/$GITHUB_REPOSITORY/actions/workflows/nightly.yml/runs"
+            count=$(gh api "$runs?event=schedule&status=completed&head_sha=$GITHUB_SHA" --jq .total_count)
+          fi
+          echo "count=$count" >> "$GITHUB_OUTPUT"
+        env:
+          GH_TOKEN: ${{ github.token }}
+
   # `cargo xtask test --all`. A test of xtask keeps this list equal to its own.
   test:
+    needs: due
+    if: needs.due.outputs.earlier-runs == '0'
     strategy:
       fail-fast: false
       matrix:
@@ -28,7 +52,7 @@ jobs:
           node-version: 26
       - run: sudo apt-get update && sudo apt-get install -y gir1.2-webkit2-4.1 python3-gi xvfb qemu-user
       # The Go of the labs of 2022. xtask brings the other versions.
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.17"
           cache: false
@@ -51,6 +75,8 @@ jobs:
 
   # The README's two commands, in a clone with the system's own settings of git.
   readme:
+    needs: due
+    if: needs.due.outputs.earlier-runs == '0'
     strategy:
       fail-fast: false
       matrix:
@@ -69,6 +95,8 @@ jobs:
 
   # What a student does on a Mac or on Windows, with a known Go and with that of the course.
   student:
+    needs: due
+    if: needs.due.outputs.earlier-runs == '0'
     strategy:
       fail-fast: false
       matrix:
@@ -81,7 +109,7 @@ jobs:
         shell: bash
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: ${{ matrix.go }}
           cache: false

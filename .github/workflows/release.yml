@@ -50,7 +50,7 @@ jobs:
           node-version: 26
       - run: rustup which rustc || rustup toolchain install
       - run: cargo xtask dist
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: page
           path: dist
@@ -86,17 +86,17 @@ jobs:
       CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.27"
           cache: false
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
-          python-version: "3.13"
+          python-version: "3.x"
       - if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install -y musl-tools
       - run: rustup which rustc || rustup toolchain install
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: page
           path: dist
@@ -111,7 +111,7 @@ jobs:
           raft-sim open --no-browser --port 7238 recordings/TestRejoin3B.jsonl &
           curl --fail --retry 20 --retry-all-errors --output page.html http://127.0.0.1:7238/
           kill $!
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: package-${{ matrix.name }}
           path: target/packages
@@ -126,7 +126,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: package-*
           merge-multiple: true

@@ -5,8 +5,8 @@ use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
-use std::time::Duration;
 use std::thread;
+use std::time::Duration;
 
 use tempfile::TempDir;
 

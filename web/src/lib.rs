@@ -7,12 +7,13 @@
 //!
 //! | module | what it holds |
 //! | --- | --- |
-//! | `app` | the page that holds all panels, and `window.raft` |
+//! | `app` | the page with its panels, what the user has selected and opened, and `window.raft` |
 //! | `dialogs` | what lies over the page until it is closed |
 //! | `panels` | the picture of the cluster, the logs, the player, and each tool in a folder of its own |
 //! | `widgets` | what several panels draw: signs, buttons, menus, small pictures |
-//! | `ui` | what the user has selected and opened, and the URL that holds it |
+//! | `ui` | the types of that state, the actions that change it, and the URL that holds it |
 //! | `session` | the cluster of this tab: the only way to change it |
+//! | `puzzles` | puzzles, with their attempts and results |
 //! | `lessons` | guided lessons |
 //! | `explain` | why an event happened and which actions are available, in words |
 //! | `i18n` | all texts, in English and in Chinese |

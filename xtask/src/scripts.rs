@@ -174,7 +174,7 @@ mod with_checkers {
     fn each_tool_objects_to_its_kind_of_mistake_and_to_nothing_else() {
         let checkers = Checkers::ensure(&Project::find().unwrap()).unwrap();
         let temporary = tempfile::tempdir().unwrap();
-let root = temporary.path();
+        let root = temporary.path();
         for (file, text, objecting) in FILES {
             fs::create_dir_all(root.join(file).parent().unwrap()).unwrap();
             fs::write(root.join(file), text).unwrap();

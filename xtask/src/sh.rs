@@ -169,7 +169,7 @@ mod tests {
     #[test]
     fn a_program_is_found_with_any_of_the_systems_endings() {
         let temporary = tempfile::tempdir().unwrap();
-let dir = temporary.path();
+        let dir = temporary.path();
         for name in ["npm", "npm.cmd"] {
             fs::write(dir.join(name), "").unwrap();
         }

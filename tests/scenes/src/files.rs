@@ -96,7 +96,7 @@ INFO newRaft 1 [peers: [1], term: 0, commit: 2, applied: 2, lastindex: 2, lastte
     #[test]
     fn a_scene_that_was_saved_on_windows_is_played() {
         let temporary = tempfile::tempdir().unwrap();
-let folder = temporary.path();
+        let folder = temporary.path();
         let text = format!("\u{feff}{}", SCENE.replace('\n', "\r\n"));
         fs::write(folder.join("utf8.txt"), &text).unwrap();
         let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();

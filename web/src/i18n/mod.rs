@@ -170,6 +170,6 @@ macro_rules! text {
     };
 }
 
+use strum::VariantArray;
 use text;
 use texts;
-use strum::VariantArray;

@@ -3,9 +3,9 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use gloo_events::EventListener;
 use raft_model::sorting;
 use wasm_bindgen::prelude::*;
-use gloo_events::EventListener;
 
 /// Number of frames in [`FrameTimes`].
 const REMEMBERED: usize = 600;

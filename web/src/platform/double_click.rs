@@ -7,10 +7,10 @@
 
 use std::cell::RefCell;
 
+use gloo_events::EventListenerPhase::Capture;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlLabelElement, MouseEvent};
 use yew::Callback;
-use gloo_events::EventListenerPhase::Capture;
 
 use super::window::listen_in;
 

@@ -6,7 +6,9 @@ use js_sys::{Array, Uint8Array};
 use raft_model::input::text::{DecodedText, TextError};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, TextDecoder, Url, window};
+use web_sys::{
+    Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, TextDecoder, Url, window,
+};
 
 /// How long the object URL of a download stays valid, in milliseconds.
 const SAVE_MS: u32 = 60_000;

@@ -8,9 +8,9 @@ use std::io::{self, Write};
 use js_sys::{Array, BigInt, JSON, Object, Reflect};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde_json::ser::Formatter;
 use serde_wasm_bindgen::Serializer;
 use wasm_bindgen::prelude::*;
-use serde_json::ser::Formatter;
 
 /// 2⁵³ − 1, `Number.MAX_SAFE_INTEGER` in JavaScript.
 const SAFE_MAX: u64 = (1 << 53) - 1;

@@ -1,7 +1,7 @@
 //! The light and the dark theme.
 
-use web_sys::window;
 use strum::VariantArray;
+use web_sys::window;
 
 use super::kept::Kept;
 

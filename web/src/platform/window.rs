@@ -1,10 +1,10 @@
 //! The window of the page: media queries, pop-ups, scrolling and focus.
 
+use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlElement, MediaQueryListEvent, MouseEvent, window};
 use yew::Callback;
-use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 
 /// The media query for small screens.
 const NARROW: &str = "(max-width: 767px), (max-height: 499px)";

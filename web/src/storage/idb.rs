@@ -3,6 +3,8 @@
 //! Where possible, the event handlers are the `resolve` and `reject` functions of promises. So no
 //! Rust closure has to be kept alive, and a future can be dropped at any time.
 
+use futures_util::future::{Either, select};
+use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Function, Object, Promise, Reflect, Uint8Array};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
@@ -10,8 +12,6 @@ use web_sys::{
     Event, IdbDatabase, IdbFactory, IdbKeyRange, IdbObjectStore, IdbOpenDbRequest, IdbRequest,
     IdbTransaction, IdbVersionChangeEvent,
 };
-use futures_util::future::{Either, select};
-use gloo_timers::future::TimeoutFuture;
 
 use super::engine::Engine;
 use super::error::{BrowserError, OpenError};

@@ -72,7 +72,8 @@ impl KeptWork {
         if self.follow().is_some() && self.seen.is_some() && self.seen != text {
             return Some(ChangedElsewhere { needs_undo: true });
         }
-        let is_stored = |text: &String| self.text() == Some(text) || work_mirror::set(&self.key, text);
+        let is_stored =
+            |text: &String| self.text() == Some(text) || work_mirror::set(&self.key, text);
         match text.filter(is_stored) {
             Some(text) => (self.seen, self.own_copy) = (Some(text), OwnCopy::Written),
             None => self.own_copy = OwnCopy::Unsaved,

@@ -6,10 +6,10 @@
 
 use std::rc::Rc;
 
+use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use gloo_timers::future::TimeoutFuture;
 
 use super::error::{BrowserError, DiskLost, OpenError};
 use super::loss_monitor::LossMonitor;

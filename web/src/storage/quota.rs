@@ -48,7 +48,8 @@ impl Persistence {
 impl StorageEstimate {
     /// None if the browser gives no estimate.
     pub async fn current() -> Option<Self> {
-        let estimate: web_sys::StorageEstimate = call(StorageManager::estimate).await?.unchecked_into();
+        let estimate: web_sys::StorageEstimate =
+            call(StorageManager::estimate).await?.unchecked_into();
         let whole = |bytes: Option<f64>| idb::to_u64(&bytes?.into());
         Some(Self { used: whole(estimate.get_usage())?, quota: whole(estimate.get_quota())? })
     }

@@ -8,8 +8,8 @@ mod url_sync;
 use std::rc::Rc;
 
 use raft_model::scenario::{Command, Moment, Scenario};
-use yew::prelude::*;
 use strum::{IntoStaticStr, VariantArray};
+use yew::prelude::*;
 
 use crate::i18n::Lang;
 use crate::model::ptr_eq::PtrEq;

@@ -1,13 +1,13 @@
 //! A visitor who pokes at random: with the page's own menus, its cards, and its player.
 
 use raft_core::EntryId;
+use raft_model::scenario::WorldRng;
 use raft_model::scenario::{
     Command, DiskFault, FilterAction, FlightFault, LinkFault, Links, MemberChange, MessageFilter,
     MessageKind, NewSettings, Op, Reads, Role, Scenario, Settings, Span,
 };
 use raft_world::World;
 use raft_world::timeline::random_faults;
-use raft_model::scenario::WorldRng;
 
 use super::oracle::Panels;
 use super::table::OpenTable;

@@ -301,7 +301,7 @@ mod tests {
     #[test]
     fn html_that_the_policy_forbids_is_refused() {
         let temporary = tempfile::tempdir().unwrap();
-let folder = temporary.path();
+        let folder = temporary.path();
         fs::write(folder.join(INDEX), "<html><head></head><p style=\"color: red\"></p></html>")
             .unwrap();
         let error = assemble(folder, &program(), None, &[]).unwrap_err().to_string();

@@ -60,7 +60,7 @@ mod tests {
     #[test]
     fn a_step_runs_again_after_any_change_of_its_files_and_after_a_failure() {
         let temporary = tempfile::tempdir().unwrap();
-let folder = temporary.path();
+        let folder = temporary.path();
         let (sources, output) = (folder.join("sources"), folder.join("output"));
         fs::create_dir_all(sources.join("deep")).unwrap();
         let (a, b) = (sources.join("deep/a"), sources.join("b"));

@@ -54,6 +54,13 @@ fn the_nightly_workflow_runs_each_part() {
 }
 
 #[test]
+fn each_nightly_job_runs_only_when_it_is_due() {
+    let workflow = include_str!("../../../.github/workflows/nightly.yml");
+    let waiting = workflow.matches("needs: due\n    if: needs.due.outputs.earlier-runs == '0'");
+    assert_eq!(waiting.count(), workflow.matches("runs-on:").count() - 1);
+}
+
+#[test]
 fn a_run_needs_only_the_programs_of_its_steps() {
     let needs = |words| {
         let options = options(words);

@@ -1,8 +1,8 @@
 //! Histories as JSON lines. The format is documented in `docs/histories.md`.
 
 use serde::Serialize;
-use thiserror::Error;
 use strum::{IntoStaticStr, VariantArray};
+use thiserror::Error;
 
 use super::history::{Answer, Call, History, HistoryError, Operation, Outcome};
 use crate::sorting;

@@ -77,4 +77,3 @@ pub enum AnswerOutcome {
     /// An error that the clerk should have handled by trying again.
     Error,
 }
-

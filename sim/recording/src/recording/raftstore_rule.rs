@@ -3,7 +3,9 @@
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
 /// A rule of the raftstore, named by its violation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr, VariantArray)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr, VariantArray,
+)]
 #[strum(serialize_all = "snake_case")]
 pub enum RaftstoreRule {
     SentBeforeSaved,

@@ -135,9 +135,7 @@ fn fields(action: &Action) -> Fields {
             .json("index", index)
             .json("holds", holds)
             .text("in", Some(place.into())),
-        Action::Blocked { how, .. } => {
-            line("blocked").text("how", Some(how.into()))
-        }
+        Action::Blocked { how, .. } => line("blocked").text("how", Some(how.into())),
         Action::Client(action) => client_fields(action),
     }
 }

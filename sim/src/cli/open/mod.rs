@@ -18,9 +18,9 @@ use std::future::ready;
 use std::net::TcpListener;
 use std::sync::Arc;
 
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use raft_checker::verdict::Colour;
 use serde_json::json;
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 use self::site::Site;
 use crate::args::{OpenArgs, PORT};

@@ -4,12 +4,12 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use gloo_timers::callback::Timeout;
 use raft_model::scenario::{Command, LinkFault, Links};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
-use gloo_timers::callback::Timeout;
 
 use super::geometry::{Layout, Point, tenths};
 use super::tooltip::{MessagePlaces, NEAR};

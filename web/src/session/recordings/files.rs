@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use gloo_timers::future::TimeoutFuture;
 use raft_checker::verdict::Failure;
 use raft_model::scenario::Moment;
 use raft_recording::Recording;
 use raft_recording::log_import::{self, Patterns, Run, runs_in};
 use raft_world::sharing::SharedRun;
 use web_sys::{Blob, File};
-use gloo_timers::future::TimeoutFuture;
 
 use super::notice::{RecordingNotice, Refusal};
 use super::plain_log::{PlainLog, PlayedLog};

@@ -10,7 +10,9 @@ use crate::scenario::rng::WorldRng;
 use crate::scenario::{MemberChange, Op, Role, Scenario, Span, TimedCommand};
 
 /// Faults that are turned on and off together.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, VariantArray)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, VariantArray,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum FaultClass {
     /// Messages are lost.

@@ -12,7 +12,9 @@ use raft_kv::{Batches, Engines, Key, WriteBatch, key_layout};
 use strum::{IntoStaticStr, VariantArray};
 
 /// What a peer does with a `Ready`, in the order of this store.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, VariantArray, IntoStaticStr)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, VariantArray, IntoStaticStr,
+)]
 #[strum(serialize_all = "snake_case")]
 pub enum Phase {
     /// Saves the log and applies the committed entries, in one atomic write.
