@@ -15,7 +15,6 @@ use web_sys::{
 
 use super::engine::Engine;
 use super::error::{BrowserError, OpenError};
-use crate::platform::wait;
 
 /// The object store of the cluster record and the counters.
 pub(super) const META: &str = "meta";

@@ -13,7 +13,6 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use super::error::{BrowserError, DiskLost, OpenError};
 use super::loss_monitor::LossMonitor;
-use crate::platform::wait;
 
 /// The number of attempts before the lock is reported as held. A tab that is being reloaded or
 /// closed keeps its lock for a moment.

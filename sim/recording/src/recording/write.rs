@@ -9,10 +9,7 @@ use raft_model::scenario::Moment;
 use super::assertion::Assertion;
 use super::note::NoteKind;
 use super::ready::{Culprit, PhaseWork, RecordedDisk, RecordedPhase, RecordedReady};
-use super::{
-    Action, AnswerOutcome, Blockage, BytesIn, ClientAction, Entry, Event, Header, Message,
-    Recording, RequestOp, State, VERSION, Vote,
-};
+use super::{Action, ClientAction, Entry, Event, Header, Message, Recording, State, VERSION, Vote};
 
 /// The fields of a line after its first one.
 struct Fields(String);

@@ -7,7 +7,6 @@ use std::rc::Rc;
 use gloo_timers::callback::Timeout;
 use raft_model::scenario::{Command, LinkFault, Links};
 use wasm_bindgen::JsCast;
-use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
 

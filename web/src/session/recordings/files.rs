@@ -16,7 +16,6 @@ use super::plain_log::{PlainLog, PlayedLog};
 use super::{EXAMPLE, Session};
 use crate::lessons::draft::LessonDraft;
 use crate::platform::files::{self, ReadError};
-use crate::platform::wait;
 use crate::session::{SessionAction, is_cluster_file, unix_time_ms};
 use crate::storage::StoredRecording;
 

@@ -6,7 +6,7 @@ use raft_model::input::json::Node;
 
 use super::{PLACES_MAX, Result, choice, flag, list, number, optional, required, source, text};
 use crate::recording::Source;
-use crate::recording::assertion::{Assertion, AssertionFact, AssertionFactKind};
+use crate::recording::assertion::{Assertion, AssertionFact};
 
 const FACTS_MAX: usize = 100;
 

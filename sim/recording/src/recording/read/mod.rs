@@ -15,9 +15,8 @@ use super::note::{Note, NoteKind};
 use super::raftstore_rule::RaftstoreRule;
 use super::ready::RecordedReady;
 use super::{
-    Action, Answer, AnswerOutcome, Blockage, BytesIn, ClientAction, EVENTS_MAX, Entry, Event,
-    Header, Message, MessageType, Problem, Recording, RecordingError, Request, RequestOp, Source,
-    State, VERSION, Vote,
+    Action, Answer, AnswerOutcome, ClientAction, EVENTS_MAX, Entry, Event, Header, Message,
+    MessageType, Problem, Recording, RecordingError, Request, Source, State, VERSION, Vote,
 };
 
 type Result<T, E = JsonError> = std::result::Result<T, E>;
