@@ -3,16 +3,23 @@
 //! Page and worker exchange text. A worker handles one task after the other and cannot be
 //! interrupted. To end a task early, drop the [`WorkerHandle`]. If the browser refuses a worker,
 //! `www/start.js` gives a stand-in that works on the page's own thread, a step at a time.
+//!
+//! The readers of the answers are large, so they are deferred code, and a task waits for that.
 
 use std::cell::RefCell;
+use std::rc::Rc;
 
 use js_sys::{Function, Object, Reflect};
 use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{ErrorEvent, MessageEvent, Worker};
+
+use super::deferred_code::DeferredCode;
 
 /// A worker. Dropping the handle ends it, even during a task.
 pub struct WorkerHandle {
     worker: Worker,
+    on_failure: Rc<dyn Fn(String)>,
     // The handle keeps these closures alive, because the browser calls them for the worker's
     // events.
     _on_message: Closure<dyn Fn(MessageEvent)>,
@@ -34,15 +41,19 @@ impl WorkerHandle {
         let worker = start.call0(&JsValue::NULL).map_err(error_text)?;
         let worker = worker.unchecked_into::<Worker>();
         let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |message: MessageEvent| {
-            on_answer(message.data().as_string().unwrap_or_default());
+            if let Some(code) = DeferredCode::loaded() {
+                code.run(|| on_answer(message.data().as_string().unwrap_or_default()));
+            }
         });
+        let on_failure: Rc<dyn Fn(String)> = Rc::new(on_failure);
+        let failed = Rc::clone(&on_failure);
         let on_error = Closure::<dyn Fn(ErrorEvent)>::new(move |error: ErrorEvent| {
             error.prevent_default();
-            on_failure(error.message());
+            failed(error.message());
         });
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        Ok(Self { worker, _on_message: on_message, _on_error: on_error })
+        Ok(Self { worker, on_failure, _on_message: on_message, _on_error: on_error })
     }
 
     /// The browser's reason for refusing a worker, if this is the stand-in.
@@ -51,8 +62,17 @@ impl WorkerHandle {
     }
 
     pub fn post(&self, task: &str) {
-        // Posting text cannot fail.
-        let _ = self.worker.post_message(&task.into());
+        let (worker, task) = (self.worker.clone(), JsValue::from(task));
+        let on_failure = Rc::downgrade(&self.on_failure);
+        spawn_local(async move {
+            let code = DeferredCode::load().await;
+            match (on_failure.upgrade(), code) {
+                (None, _) => {}
+                // Posting text cannot fail.
+                (_, Some(_)) => drop(worker.post_message(&task)),
+                (Some(fail), None) => fail("a part of the program could not be loaded".into()),
+            }
+        });
     }
 }
 
@@ -70,5 +90,5 @@ fn error_text(error: JsValue) -> String {
 /// own callback.
 pub(crate) fn end_later(slot: &RefCell<Option<WorkerHandle>>) {
     let worker = slot.take();
-    wasm_bindgen_futures::spawn_local(async move { drop(worker) });
+    spawn_local(async move { drop(worker) });
 }

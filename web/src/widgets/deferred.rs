@@ -1,5 +1,7 @@
 //! Makes a component part of the [deferred code](crate::platform::deferred_code).
 
+use std::rc::Rc;
+
 use wasm_bindgen_futures::spawn_local;
 use yew::functional::{FunctionProvider, Hook, HookContext};
 use yew::prelude::*;
@@ -18,19 +20,26 @@ where
 {
     let redraw = use_force_update();
     match DeferredCode::loaded() {
-        Some(_) => html! { <Loaded<C> ..props.clone() /> },
+        Some(code) => {
+            let props = props.clone();
+            let body = Body(Rc::new(move |hooks| code.run(|| C::run(hooks, &props))));
+            html! { <Loaded {body} /> }
+        }
         None => html! { <Loading on_loaded={move |()| redraw.force_update()} /> },
     }
 }
 
-/// A component of its own, because the number of a component's hooks must never change.
+#[derive(Properties, PartialEq)]
+struct LoadedProps {
+    body: Body,
+}
+
+/// A component of its own, because the number of a component's hooks must never change. It is not
+/// generic, because yew's code for each type of component is in the first download.
 #[component]
-fn Loaded<C>(props: &C::Properties) -> HtmlResult
-where
-    C: FunctionProvider + 'static,
-{
+fn Loaded(props: &LoadedProps) -> HtmlResult {
     use_typed_text();
-    use_body::<C>(props)
+    use_body(&props.body)
 }
 
 /// The new component may have the text field that the user is already typing for.
@@ -48,18 +57,32 @@ pub(crate) fn deferred_callback<E>(work: impl Fn(E) + 'static) -> Callback<E> {
     })
 }
 
-struct Body<'a, C: FunctionProvider>(&'a C::Properties);
-
-fn use_body<C: FunctionProvider>(props: &C::Properties) -> Body<'_, C> {
-    Body(props)
+/// Starts a task of a deferred component.
+pub(crate) fn spawn_deferred(work: impl Future<Output = ()> + 'static) {
+    if let Some(code) = DeferredCode::loaded() {
+        spawn_local(code.finish(work));
+    }
 }
 
-impl<C: FunctionProvider> Hook for Body<'_, C> {
+/// A function component with its properties.
+#[derive(Clone)]
+struct Body(Rc<dyn Fn(&mut HookContext) -> HtmlResult>);
+
+impl PartialEq for Body {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+fn use_body(body: &Body) -> Body {
+    body.clone()
+}
+
+impl Hook for Body {
     type Output = HtmlResult;
 
     fn run(self, hooks: &mut HookContext) -> HtmlResult {
-        DeferredCode::loaded()
-            .map_or(Ok(Html::default()), |code| code.run(|| C::run(hooks, self.0)))
+        self.0(hooks)
     }
 }
 

@@ -9,7 +9,6 @@ use std::rc::{Rc, Weak};
 
 use js_sys::{Date, Object, Reflect};
 use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -18,12 +17,14 @@ use self::jobs::Job;
 use super::{DialogProps, PresentRun};
 use crate::i18n::Lang;
 use crate::model::simulation::Simulation;
+use crate::platform::deferred_code::DeferredCode;
 use crate::platform::{animation_frame, wait, window};
 use crate::session::Session;
 use crate::storage::{
     ClusterEntry, ClusterList, ClusterListError, NAME_MAX, Persistence, StorageEstimate,
 };
 use crate::ui::UiAction;
+use crate::widgets::deferred::spawn_deferred;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::term_strip::term_strip;
 
@@ -391,11 +392,12 @@ impl DialogState {
         if is_exclusive && self.is_busy.replace(true) {
             return;
         }
-        spawn_local(async move {
+        spawn_deferred(async move {
             // These jobs may take long although the storage is not busy: an import reads a whole
             // file, and the browser may ask the user to allow persistent storage.
             let waits = matches!(job, Job::Import(_) | Job::Persist);
-            let work = state.clone().work(job, is_exclusive);
+            let Some(code) = DeferredCode::loaded() else { return };
+            let work = code.finish(state.clone().work(job, is_exclusive));
             if !wait::with_timeout(PATIENCE_MS, work).await && !waits {
                 state.is_busy.set(false);
                 state.said.set(Some(state.dialog.panel.lang.storage_busy().into()));
@@ -423,7 +425,7 @@ impl DialogState {
         self.stored.set(Some(Stored { clusters, persistence, room }));
         let (session, drawn) = (Rc::clone(&panel.session), self.drawn.clone());
         // Load the term strips in the background. The task ends when the dialog closes.
-        spawn_local(read_histories(session, ids, Rc::downgrade(&self.histories), drawn));
+        spawn_deferred(read_histories(session, ids, Rc::downgrade(&self.histories), drawn));
     }
 }
 

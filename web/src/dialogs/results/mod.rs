@@ -16,6 +16,7 @@ use crate::puzzles::csv::csv;
 use crate::puzzles::results::{PasteError, ROWS_MAX, ResultRow, ResultStatus, TEXT_BYTES_MAX};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
+use crate::widgets::deferred::{deferred_callback, spawn_deferred};
 use crate::widgets::icon::{Icon, icon};
 
 #[derive(Clone, Properties, PartialEq)]
@@ -34,7 +35,7 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
     let rows = panel.session.read_results(|table| table.rows().to_vec());
     let save = {
         let session = Rc::clone(&panel.session);
-        Callback::from(move |_: MouseEvent| {
+        deferred_callback(move |_: MouseEvent| {
             files::save(
                 "raft-results.csv",
                 "text/csv",
@@ -44,7 +45,7 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
     };
     let clear = {
         let session = Rc::clone(&panel.session);
-        Callback::from(move |_: MouseEvent| session.clear_results())
+        deferred_callback(move |_: MouseEvent| session.clear_results())
     };
     let is_busy = rows.iter().any(|row| row.status() == ResultStatus::Replaying);
     html! {
@@ -76,7 +77,7 @@ fn paste_box(problem: &UseStateHandle<String>, panel: &PanelProps) -> Html {
     };
     let oninput = {
         let (add, problem) = (add.clone(), problem.setter());
-        Callback::from(move |event: InputEvent| {
+        deferred_callback(move |event: InputEvent| {
             let area = event.target_dyn_into::<HtmlTextAreaElement>();
             let Some(area) = area.filter(|area| !area.value().trim().is_empty()) else { return };
             // A text that was refused stays in the box, so that nothing is lost.
@@ -85,9 +86,9 @@ fn paste_box(problem: &UseStateHandle<String>, panel: &PanelProps) -> Html {
         })
     };
     let set_problem = problem.setter();
-    let read = Callback::from(move |chosen: Vec<File>| {
+    let read = deferred_callback(move |chosen: Vec<File>| {
         let (add, problem) = (add.clone(), set_problem.clone());
-        wasm_bindgen_futures::spawn_local(async move {
+        spawn_deferred(async move {
             let mut refusals = Vec::new();
             for file in chosen {
                 let bytes = files::read(&file, TEXT_BYTES_MAX).await.or(Err(PasteError::TooLong));

@@ -29,6 +29,7 @@ use crate::platform::url;
 use crate::session::{PLAY, RecordingAction, Session, SessionAction};
 use crate::ui::{PanelProps, UiAction, ViewSettings};
 use crate::widgets::copy::copy;
+use crate::widgets::deferred::{deferred_callback, spawn_deferred};
 use crate::widgets::icon::{Icon, icon};
 
 /// If the user asks for it, a link starts this many seconds of playback before the current moment.
@@ -63,19 +64,10 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     let link = use_memo((*begins_earlier, version), |(begins_earlier, _)| {
         link_of(earlier.as_ref().filter(|_| *begins_earlier).unwrap_or(shared))
     });
-    // A report describes the current world, so capture the run again at the time of the click.
-    let made = |make: fn(&Session, &SharedRun) -> String| {
-        let (session, said) = (Rc::clone(&panel.session), said.clone());
-        let view = props.view_settings.to_map();
-        Callback::from(move |_: MouseEvent| {
-            let shared = session.shared(view.clone());
-            copy(make(&session, &shared), lang, said.clone());
-        })
-    };
     let save_run = {
         let (session, said) = (Rc::clone(&panel.session), said.clone());
         let view = props.view_settings.to_map();
-        Callback::from(move |_: MouseEvent| {
+        deferred_callback(move |_: MouseEvent| {
             let shared = session.shared(view.clone());
             match shared.to_file() {
                 Ok(text) => {
@@ -140,8 +132,8 @@ pub(super) fn Share(props: &ShareProps) -> Html {
                     <details class="more-exports">
                         <summary>{ lang.more() }<span class="hint">{ lang.share_more_hint() }</span></summary>
                         <div class="tiles">
-                            { tile(Icon::Text, lang.share_report(), lang.share_report_hint(), made(report)) }
-                            { tile(Icon::Code, lang.share_test(), lang.share_test_hint(), made(test)) }
+                            { tile(Icon::Text, lang.share_report(), lang.share_report_hint(), copies_export(report, props, &said)) }
+                            { tile(Icon::Code, lang.share_test(), lang.share_test_hint(), copies_export(test, props, &said)) }
                             { tile(Icon::Events, lang.share_trace(), lang.share_trace_hint(), save_trace(props, &said)) }
                         </div>
                     </details>
@@ -196,6 +188,19 @@ fn embed(link: &str) -> String {
     )
 }
 
+/// A report describes the current world, so this captures the run again at the time of the click.
+fn copies_export(
+    make: impl Fn(&Session, &SharedRun) -> String + 'static,
+    props: &ShareProps,
+    said: &UseStateHandle<Html>,
+) -> Callback<MouseEvent> {
+    let (panel, view) = (&props.dialog.panel, props.view_settings.to_map());
+    let (session, said, lang) = (Rc::clone(&panel.session), said.clone(), panel.lang);
+    deferred_callback(move |_| {
+        copy(make(&session, &session.shared(view.clone())), lang, said.clone());
+    })
+}
+
 fn report(session: &Session, shared: &SharedRun) -> String {
     session.read_checks(|checks| {
         let found = checks.breaches.iter().rfind(|it| it.has_happened).map(|it| it.violation);
@@ -224,7 +229,7 @@ fn save_trace(props: &ShareProps, said: &UseStateHandle<Html>) -> Callback<Mouse
             shared.scenario = session.read(|now| now.timeline().scenario());
         }
         said.set(lang.writing_trace().into());
-        wasm_bindgen_futures::spawn_local(async move {
+        spawn_deferred(async move {
             match trace(&shared, frame_yielder(button)).await {
                 Ok(Some(text)) => {
                     save_as(&shared, "jsonl", &text);
@@ -247,7 +252,7 @@ fn open(panel: &PanelProps, said: &UseStateHandle<Html>) -> Callback<Event> {
         input.set_value("");
         let (on, said) = (on.clone(), said.clone());
         said.set(lang.looking().into());
-        wasm_bindgen_futures::spawn_local(async move {
+        spawn_deferred(async move {
             let outcome = match text_of(&file).await {
                 Ok(text) => opened(&text, lang, frame_yielder(input.into())).await,
                 Err(why) => Err(why),

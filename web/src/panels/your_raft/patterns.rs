@@ -12,6 +12,7 @@ use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
 use crate::session::{RecordingAction, Session, save_patterns};
 use crate::ui::UiAction;
+use crate::widgets::deferred::deferred_callback;
 
 /// The preview is updated after each key press, so its size is limited. These are the limits for
 /// the lines that are matched, the lines that are shown, and the characters per line.
@@ -71,7 +72,7 @@ impl Preview {
 fn row(line: &str, meaning: &LineMeaning, session: &Rc<Session>, lang: Lang) -> Html {
     let add = (*meaning == LineMeaning::Unknown).then(|| {
         let (session, line) = (Rc::clone(session), line.to_owned());
-        let onclick = Callback::from(move |_| {
+        let onclick = deferred_callback(move |_| {
             // The new pattern comes first, so that the editor shows it.
             let patterns = session.plain_log().patterns.unwrap_or_default();
             session.set_patterns(format!("{}\n{patterns}", draft_pattern(&line)));

@@ -27,7 +27,7 @@ use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, Tool, UiAction};
 use crate::widgets::assertion::assertion_message;
 use crate::widgets::copy::copy;
-use crate::widgets::deferred::Deferred;
+use crate::widgets::deferred::{Deferred, deferred_callback};
 use crate::widgets::event_details::log_end;
 use crate::widgets::lesson_links::lesson_links;
 use crate::widgets::picture::{SmallPeer, small_peer};
@@ -183,7 +183,7 @@ fn acts(
 fn copy_button(recording: &Arc<Recording>, copied: &UseStateHandle<Html>, lang: Lang) -> Html {
     let onclick = {
         let (recording, copied) = (Arc::clone(recording), copied.clone());
-        Callback::from(move |_: MouseEvent| copy(report(&recording, lang), lang, copied.clone()))
+        deferred_callback(move |_: MouseEvent| copy(report(&recording, lang), lang, copied.clone()))
     };
     html! {
         <>

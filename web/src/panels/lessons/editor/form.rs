@@ -9,6 +9,7 @@ use crate::i18n::Lang;
 use crate::lessons::draft::{LessonDraft, LessonText};
 use crate::session::{DraftAction, SessionAction};
 use crate::ui::{PanelProps, UiAction};
+use crate::widgets::deferred::deferred_callback;
 
 /// The context that all parts of the editor share.
 pub(super) struct LessonForm {
@@ -29,7 +30,7 @@ impl LessonForm {
         change: impl Fn(&mut LessonDraft, E) + 'static,
     ) -> Callback<E> {
         let session = Rc::clone(&self.panel.session);
-        Callback::from(move |event: E| session.edit_draft(|draft| change(draft, event)))
+        deferred_callback(move |event: E| session.edit_draft(|draft| change(draft, event)))
     }
 
     /// A handler for typed text. The author may type while a capture goes on.
@@ -38,7 +39,7 @@ impl LessonForm {
         change: impl Fn(&mut LessonDraft, E) + 'static,
     ) -> Callback<E> {
         let session = Rc::clone(&self.panel.session);
-        Callback::from(move |event: E| {
+        deferred_callback(move |event: E| {
             session.edit_draft_during_capture(|draft| change(draft, event));
         })
     }
