@@ -155,6 +155,8 @@ fn a_cluster_on_each_storage_loses_nothing_and_admits_new_peers() {
 #[test]
 fn a_cluster_recovers_when_a_removed_peer_deposes_its_leader() {
     check_storages(17_238, 1);
+    // It hands over to the same leader within one tick.
+    check_storages(27_835, 1);
 }
 
 /// A message with random values in all fields.

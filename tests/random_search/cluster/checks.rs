@@ -17,7 +17,7 @@ pub(super) struct Checker {
     /// For each term the peer that has sent messages as its leader.
     leaders: BTreeMap<u64, Life>,
     /// For each voter and term the candidate.
-    votes: BTreeMap<(u64, u64), u64>,
+    pub(super) votes: BTreeMap<(u64, u64), u64>,
     /// For each entry that was sent the term of the entry before it, and the hash of its content.
     entries: BTreeMap<EntryId, (u64, u64)>,
     /// The state machine at each index, and a term in which that index was already committed.

@@ -93,9 +93,10 @@ impl Cluster<'_> {
     /// A removed peer with the whole log wins a pre-vote. Only `check_quorum` protects the leader
     /// of `term` from it (dissertation 4.2.3).
     fn is_deposed_by_removed_peer(&self, term: u64) -> bool {
-        let states = self.members().map(|node| node.raft().hard_state());
-        let mut votes = states.filter(|it| it.term > term && it.vote != 0).map(|it| it.vote);
-        !self.peers[0].config.check_quorum && votes.any(|id| !self.is_member(id))
+        // The current votes may hide it: it hands over to a member as soon as it applies its removal.
+        let mut votes = self.checker.votes.iter().filter(|((_, of_term), _)| *of_term > term);
+        !self.peers[0].config.check_quorum
+            && votes.any(|(&(voter, _), &id)| self.is_member(voter) && !self.is_member(id))
     }
 
     pub(super) fn chosen_peer(&self) -> usize {
