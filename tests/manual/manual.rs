@@ -87,6 +87,7 @@ fn paths_of_the_core<F: raft_core::storage_kit::Fixture>(mut fixture: F, storage
     let _ = MemStorage::create_snapshot(&mut storage.clone(), 1, None, "");
     let _ =
         (Storage::members_index(storage), Storage::term(storage, 1), Storage::snapshot(storage));
+    let _ = Storage::entries(storage, 1, 2, 0);
     let _ = <Message as raft_core::prost::Message>::encode_to_vec;
     let _ = storage_kit::check(&mut fixture, 0);
     fields!(Config::applied, Config::async_persist, Config::share_commit);

@@ -1,8 +1,8 @@
 //! Installs `raft-sim` in each way that the README names, outside the checkout, and follows each
 //! program from a lab with a mistake to its picture in Chromium.
 
+use std::env;
 use std::path::{Path, PathBuf};
-use std::{env, fs, process};
 
 use anyhow::{Result, ensure};
 

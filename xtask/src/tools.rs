@@ -4,7 +4,6 @@
 //! A tool is in `<cache>/tools/<name>-<version>/`, so that several versions can be installed and
 //! all clones share them.
 
-use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
