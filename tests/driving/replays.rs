@@ -405,9 +405,9 @@ fn broken_property(
     Ok((!is_right && !may_be_wrong).then_some("members in a sent snapshot"))
 }
 
-fn check_replays(seeds: u64) {
+fn check_replays(seeds: impl IntoIterator<Item = u64>) {
     let mut failures = BTreeMap::<_, Vec<u64>>::new();
-    for (seed, bits) in (0..seeds).flat_map(|seed| (0..10).map(move |bits| (seed, bits))) {
+    for (seed, bits) in seeds.into_iter().flat_map(|seed| (0..10).map(move |bits| (seed, bits))) {
         let [has_snapshot, names_index, skips, lowers_index] =
             [1, 2, 4, 8].map(|bit| bits & bit != 0);
         let driver =
@@ -432,12 +432,18 @@ fn check_replays(seeds: u64) {
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn every_replay_ends_with_the_members_of_the_first_run() {
-    check_replays(std::env::var("REPLAY_SEEDS").map_or(3_000, |text| text.parse().unwrap()));
+    check_replays(0..std::env::var("REPLAY_SEEDS").map_or(3_000, |text| text.parse().unwrap()));
 }
 
 #[test]
 fn a_few_replays_end_with_the_members_of_the_first_run() {
-    check_replays(100);
+    check_replays(0..100);
+}
+
+/// Each of these seeds needs a branch that few others reach. The test is short enough for the mutants.
+#[test]
+fn rare_replays_end_with_the_members_of_the_first_run() {
+    check_replays([2, 3, 27, 31, 46, 83, 84, 207, 267, 329, 452, 4_138]);
 }
 
 /// Takes a snapshot at `end` in a replay, applies the whole log, and restarts from that snapshot.
@@ -487,6 +493,64 @@ fn a_replay_may_begin_inside_a_joint_configuration() {
         let results = history.replay(&mut restart(disk, 1, 0).unwrap(), 0, 4).unwrap();
         assert_eq!(results.last(), Some(&(4, history.at(4).clone())), "{stored}, {is_compacted}");
     }
+}
+
+/// Three voters, an empty entry, and `changes` that state nothing.
+fn old_history(changes: impl IntoIterator<Item = ConfChangeV2>) -> History {
+    let mut history = History::new(3);
+    history.push(Entry::default(), history.at(0).clone());
+    changes.into_iter().for_each(|change| history.propose(change, false));
+    history
+}
+
+#[test]
+fn a_replay_enters_another_joint_configuration_before_the_one_that_it_began_in() {
+    let [add_4, add_5] = [4, 5].map(|id| joint(AddNode, id));
+    let [remove_4, remove_5] = [4, 5].map(|id| simple(RemoveNode, id));
+    let leave = leave_joint;
+    let history = old_history([add_4.clone(), leave(), add_5, leave(), remove_4, remove_5, add_4]);
+    let mut disk = history.disk(BARE, 2, 8);
+    disk.log.compact(2).unwrap();
+    let results = history.replay(&mut restart(disk, 2, 0).unwrap(), 0, 8).unwrap();
+    assert_eq!(results, Vec::from_iter((3..=8).map(|index| (index, history.at(index).clone()))));
+}
+
+#[test]
+fn a_peer_campaigns_after_it_has_replayed_a_joint_configuration_from_its_beginning() {
+    let add = || joint(AddNode, 4);
+    let history = old_history([add(), leave_joint(), simple(RemoveNode, 4), add()]);
+    let mut node = restart(history.disk(BARE, 5, 4), 0, 0).unwrap();
+    history.replay(&mut node, 0, 4).unwrap();
+    assert_eq!(node.campaign(), Ok(Outcome::Handled));
+}
+
+#[test]
+fn a_replay_refuses_the_removal_of_the_last_voter_if_no_other_voter_can_be_hidden() {
+    let mut history = History::new(1);
+    for entry in [Entry::default(), simple(RemoveNode, 1).into()] {
+        history.push(entry, history.at(0).clone());
+    }
+    history.propose(simple(AddNode, 2), false);
+    let mut node = restart(history.disk(BARE, 0, 3), 0, 0).unwrap();
+    assert_eq!(history.replay(&mut node, 0, 3), Err(Error::ConfChange(NoVoters)));
+}
+
+#[test]
+fn stored_joint_members_lose_to_a_snapshot_that_has_left_them() {
+    let history = old_history([joint(AddNode, 4), leave_joint(), simple(AddLearnerNode, 5)]);
+    let mut disk = history.disk(BARE, 2, 3);
+    disk.take_snapshot(3, history.at(3).clone());
+    assert_eq!(&restart(disk, 3, 0).unwrap().raft().tracker().conf_state(), history.at(3));
+}
+
+#[test]
+fn a_replay_of_simple_changes_does_not_search_the_log() {
+    let mut history = old_history([simple(AddNode, 4)]);
+    (0..1_000).for_each(|_| history.push(Entry::default(), history.at(2).clone()));
+    let mut node = restart(history.disk(BARE, 2, 1_002), 0, 0).unwrap();
+    node.store().entries_read.set(0);
+    history.replay(&mut node, 0, 1_002).unwrap();
+    assert_eq!(node.store().entries_read.get(), 1_002);
 }
 
 #[test]

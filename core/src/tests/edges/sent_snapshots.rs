@@ -79,3 +79,22 @@ fn a_snapshot_from_before_the_log_gets_the_current_members_unless_a_change_was_a
         assert_eq!(sent_voters(&mut leader_on(storage, 2, true), 3), sent);
     }
 }
+
+#[test]
+fn a_change_at_the_first_index_of_the_log_states_the_members_of_a_snapshot() {
+    let changes = [stating(add(4).into(), &[1, 2, 3]), stating(add(5).into(), &[1, 2, 3, 4])];
+    let mut storage = storage(&changes, 3, &[1, 9]);
+    storage.set_members(3, voters(&[1, 2, 3, 4, 5]));
+    storage.compact(1).unwrap();
+    assert_eq!(sent_voters(&mut leader_on(storage, 1, true), 2), Some([1, 2, 3].into()));
+}
+
+#[test]
+fn a_change_states_the_members_if_the_last_applied_entry_is_a_change() {
+    let mut storage = storage(&[stating(add(4).into(), &[1, 2, 3])], 2, &[1, 2, 3]);
+    storage.set_members(2, voters(&[1, 2, 3, 4]));
+    let mut node = leader_on(storage, 2, true);
+    node.propose_conf_change(add(5)).unwrap();
+    let proposed = node.raft().log().unstable_entries().last().unwrap();
+    assert_eq!(proposed.stated_members(), Some(voters(&[1, 2, 3, 4])));
+}
