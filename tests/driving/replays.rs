@@ -537,10 +537,16 @@ fn a_replay_refuses_the_removal_of_the_last_voter_if_no_other_voter_can_be_hidde
 
 #[test]
 fn stored_joint_members_lose_to_a_snapshot_that_has_left_them() {
-    let history = old_history([joint(AddNode, 4), leave_joint(), simple(AddLearnerNode, 5)]);
-    let mut disk = history.disk(BARE, 2, 3);
-    disk.take_snapshot(3, history.at(3).clone());
-    assert_eq!(&restart(disk, 3, 0).unwrap().raft().tracker().conf_state(), history.at(3));
+    let mut history = old_history([joint(AddNode, 4), leave_joint()]);
+    for last in [3, 4] {
+        let mut disk = history.disk(BARE, 2, last);
+        disk.take_snapshot(3, history.at(3).clone());
+        let mut node = restart(disk, 3, 0).unwrap();
+        history.replay(&mut node, 0, last).unwrap();
+        assert_eq!(&node.raft().tracker().conf_state(), history.at(3));
+        // A refusal leads back to stored members that may be the newer ones.
+        history.propose(simple(AddLearnerNode, 5), true);
+    }
 }
 
 #[test]
