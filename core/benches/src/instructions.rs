@@ -15,7 +15,7 @@ fn main() -> anyhow::Result<()> {
 #[cfg(not(target_family = "wasm"))]
 mod instructions {
     use std::io::ErrorKind;
-    use std::process::{self, Command};
+    use std::process::Command;
     use std::{env, fs};
 
     use anyhow::{Context as _, Result, bail, ensure};
