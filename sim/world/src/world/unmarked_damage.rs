@@ -6,6 +6,10 @@
 //!
 //! No trial shows all damage. If the rest ends a run later, the next start needs a trial again.
 
+use prost::Message as _;
+use raft_core::eraftpb::{Entry, EntryType};
+use raft_core::proto::raft_cmdpb::RaftCmdRequest;
+use raft_kv::{Engines, key_layout};
 use raft_model::scenario::Scenario;
 
 use super::{Resume, World};
@@ -22,9 +26,11 @@ enum Trial {
 }
 
 impl Resume {
-    /// Marks the one or two disks without which the cluster works. If there are none, or if others
-    /// would do as well, it marks all disks as untrusted.
+    /// Marks the disks with an unreadable command, and the one or two further ones without which the
+    /// cluster works. If there are none, or if others would do as well, it marks all as untrusted.
     pub fn mark_damage(&mut self, scenario: &Scenario) {
+        let unreadable = self.disks.iter().filter(|(_, disk)| has_unreadable_command(disk));
+        self.mark_inconsistent(&Vec::from_iter(unreadable.map(|(&id, _)| id)));
         // With a bug, a violation says nothing about the disks.
         if scenario.bug.is_some() || self.trial(scenario, &[]) != Trial::Violates {
             return;
@@ -63,6 +69,15 @@ impl Resume {
         }
         if world.violation().is_some() { Trial::Violates } else { Trial::Stalls }
     }
+}
+
+/// A peer decodes a command only when it applies it. As the leader it would first send it to all
+/// others, and stop them, too.
+fn has_unreadable_command(disk: &Engines) -> bool {
+    let log = disk.raft.iter().filter(|(key, _)| key_layout::raft_log_index(key).is_some());
+    log.filter_map(|(_, value)| Entry::decode(value.clone()).ok()).any(|it| {
+        it.entry_type() == EntryType::EntryNormal && RaftCmdRequest::decode(it.data).is_err()
+    })
 }
 
 /// A new leader appends an entry, and the invariants compare the stores that apply it.

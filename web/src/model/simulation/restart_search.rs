@@ -399,6 +399,11 @@ fn a_restart_from_storage_is_an_ordinary_power_cut() {
 }
 
 #[test]
+fn a_corrupt_command_that_0_8_0_has_stored_does_not_stop_the_other_peers() {
+    assert_eq!(search(10_406..10_407)["marked disk of 0.8.0"], 1);
+}
+
+#[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn a_restart_from_storage_is_an_ordinary_power_cut_in_every_situation() {
     let seeds = std::env::var("RESTART_SEEDS").unwrap_or_else(|_| "0..150".into());
