@@ -41,18 +41,27 @@ function showProgress(bytes) {
   bar.value = bytes;
 }
 
+/** The end of the program that takes about one round trip on a slow network, in bytes. */
+const LAST_BYTES = 150_000;
+
 /**
  * Reads all of `body` and shows the progress. The bytes are counted after they are decompressed.
+ * Asks for the deferred code just before the end, so that the network is never idle.
  */
 async function read(body) {
   const pieces = [];
   let length = 0;
+  let mustAsk = Boolean(release.deferred);
   for (let reader = body.getReader(); ; ) {
     const { done, value } = await reader.read();
     if (done) break;
     pieces.push(value);
     length += value.length;
     showProgress(length);
+    if (mustAsk && length >= Number(release.wasmBytes) - LAST_BYTES) {
+      mustAsk = false;
+      compileDeferredCode().catch(() => {});
+    }
   }
   const bytes = new Uint8Array(length);
   for (const piece of pieces.reverse()) bytes.set(piece, (length -= piece.length));
@@ -91,8 +100,6 @@ async function loadWith(cache) {
     // A damaged program does not compile either, but its wrong hash is the better explanation.
     module.catch(() => {});
     const bytes = await read(copy);
-    // The network is free while the program compiles and starts.
-    if (release.deferred) compileDeferredCode().catch(() => {});
     if (hash && subtle) found = hex(await subtle.digest("SHA-256", bytes));
   } catch (cause) {
     throw failure(cause);
