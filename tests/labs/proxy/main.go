@@ -1,5 +1,6 @@
 // This program is a module proxy and a checksum database on loopback, for the tests of
 // `raft-sim get-go`. Its only module is the toolchain in the folder that its first argument names.
+// Its third argument is the release as which it serves that toolchain.
 //
 // It writes the module's go.sum to the file that its second argument names. It prints its address
 // and its value of GOSUMDB, and then each request. It ends with its input.
@@ -44,10 +45,9 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// readToolchain returns the files of a toolchain as its module has them.
-func readToolchain(root fs.FS) (version string, files map[string][]byte) {
-	name, _, _ := strings.Cut(string(must(fs.ReadFile(root, "VERSION"))), "\n")
-	version = fmt.Sprintf("v0.0.1-%s.%s-%s", name, runtime.GOOS, runtime.GOARCH)
+// readToolchain returns the files of a toolchain as the module of a release has them.
+func readToolchain(root fs.FS, release string) (version string, files map[string][]byte) {
+	version = fmt.Sprintf("v0.0.1-%s.%s-%s", release, runtime.GOOS, runtime.GOARCH)
 	files = map[string][]byte{}
 	must(0, fs.WalkDir(root, ".", func(file string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() && !strings.Contains(file, "testdata/") && !strings.HasSuffix(file, "_test.go") {
@@ -125,7 +125,7 @@ func serveModule(version string, files map[string][]byte) {
 }
 
 func main() {
-	version, files := readToolchain(os.DirFS(os.Args[1]))
+	version, files := readToolchain(os.DirFS(os.Args[1]), os.Args[3])
 	serveModule(version, files)
 	sums := fmt.Sprintf("%[1]s %[2]s %[3]s\n%[1]s %[2]s/go.mod %[4]s\n",
 		module, version, checksum(files), checksum(map[string][]byte{"go.mod": []byte(goMod)}))

@@ -4,6 +4,7 @@ use std::io::{BufRead as _, BufReader, Lines};
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 
+use raft_labs::toolchain::DOWNLOADED;
 use tempfile::TempDir;
 
 pub(super) const CHECKSUMS: &str = "RAFT_PLAYGROUND_GO_SUM";
@@ -19,9 +20,10 @@ pub(super) struct Proxy {
 }
 
 impl Proxy {
+    /// Serves `toolchain` as the release that `get-go` asks for, whatever its own patch level is.
     pub(super) fn of(toolchain: &Path) -> Self {
         let (mut go, go_path) = (Command::new("go"), TempDir::new().unwrap());
-        go.args(["run", "."]).arg(toolchain).arg(go_path.path().join("go.sum"));
+        go.args(["run", "."]).arg(toolchain).arg(go_path.path().join("go.sum")).arg(DOWNLOADED);
         go.stdin(Stdio::piped()).stdout(Stdio::piped());
         go.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/labs/proxy"));
         let mut process = go.spawn().unwrap();
