@@ -27,7 +27,11 @@ impl Server {
 
     /// Creates a cluster with `args`, and runs the command that this prints.
     pub(crate) fn create(setup: &str, data: &Path, args: &str) -> Self {
-        let created = shell(PROGRAM, setup, data, args).output().unwrap();
+        Self::create_with_program(PROGRAM, setup, data, args)
+    }
+
+    pub(crate) fn create_with_program(program: &str, setup: &str, data: &Path, args: &str) -> Self {
+        let created = shell(program, setup, data, args).output().unwrap();
         assert!(created.status.success(), "{created:?}");
         let line = str::from_utf8(&created.stdout).unwrap().lines().last().unwrap();
         Self::spawn(Command::new("sh").args(["-c", &format!("{setup}\nexec {line}")]))

@@ -14,8 +14,8 @@ fn the_files_and_backups_of_the_release_open_whole_and_it_restores_ours() {
     let (folder, old) = (tempdir().unwrap(), program());
     let start = |program: &str, name: &str, args: &str| {
         let setup = format!("cd '{}'", folder.path().display());
-        if program == PROGRAM && !args.is_empty() {
-            return Server::create(&setup, name.as_ref(), args);
+        if !args.is_empty() {
+            return Server::create_with_program(program, &setup, name.as_ref(), args);
         }
         Server::start_program(program, &setup, name.as_ref(), args)
     };

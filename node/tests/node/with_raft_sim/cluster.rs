@@ -8,7 +8,7 @@ use raft_node::Rng;
 use serde_json::Value;
 use tempfile::{TempDir, tempdir};
 
-use crate::process::{HANG, PROGRAM, Server, shell};
+use crate::process::{HANG, Server, shell};
 use crate::proxy::Proxy;
 
 /// Where clients connect. A server leaves the list before it ends, because its port may be reused.
@@ -52,10 +52,8 @@ impl Cluster {
         });
         let peers = machines.each_ref().map(|it| it.proxy.address.to_string()).join(",");
         let mut cluster = Self { machines, addresses: Arc::default() };
-        if program == PROGRAM {
-            let data = cluster.machines[0].data.path();
-            assert!(shell(PROGRAM, "", data, "--new").output().unwrap().status.success());
-        }
+        let data = cluster.machines[0].data.path();
+        assert!(shell(program, "", data, "--new").output().unwrap().status.success());
         (0..3).for_each(|it| cluster.run(it, &format!("--id {} --peers {peers}", it + 1)));
         cluster
     }
