@@ -41,25 +41,25 @@ function showProgress(bytes) {
   bar.value = bytes;
 }
 
-/** The end of the program that takes about one round trip on a slow network, in bytes. */
-const LAST_BYTES = 150_000;
+/** A slow network delivers about this many bytes of the program in one round trip. */
+const PREFETCH_BYTES = 150_000;
 
 /**
  * Reads all of `body` and shows the progress. The bytes are counted after they are decompressed.
- * Asks for the deferred code just before the end, so that the network is never idle.
+ * Requests the deferred code `PREFETCH_BYTES` before the end, which saves a round trip.
  */
 async function read(body) {
   const pieces = [];
   let length = 0;
-  let mustAsk = Boolean(release.deferred);
+  let hasRequestedDeferredCode = false;
   for (let reader = body.getReader(); ; ) {
     const { done, value } = await reader.read();
     if (done) break;
     pieces.push(value);
     length += value.length;
     showProgress(length);
-    if (mustAsk && length >= Number(release.wasmBytes) - LAST_BYTES) {
-      mustAsk = false;
+    if (release.deferred && !hasRequestedDeferredCode && length >= Number(release.wasmBytes) - PREFETCH_BYTES) {
+      hasRequestedDeferredCode = true;
       compileDeferredCode().catch(() => {});
     }
   }

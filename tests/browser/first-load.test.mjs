@@ -87,6 +87,18 @@ test("deferred code that is not the published one is refused, and can be loaded 
   await shown(page, "TestLate");
 });
 
+test("a worker's task fails without the deferred code, and the next one loads that code", async (t) => {
+  const browser = await launch(t);
+  await browser.context.route(DEFERRED, (route) => route.fulfill({ status: 503 }));
+  const page = await browser.context.newPage();
+  await page.goto(`${await serve(t)}?paused=1`);
+  await page.waitForFunction(() => window.raft);
+  const digest = () => page.evaluate("raft.background({ digest: { seed: 1, ms: 100 } })");
+  await assert.rejects(digest(), /could not be loaded/);
+  await browser.context.unroute(DEFERRED);
+  assert.match((await digest()).digest, /^[0-9a-f]{16}$/);
+});
+
 test("a link to a lesson that cannot be loaded offers to load it again", async (t) => {
   const browser = await launch(t);
   await browser.context.route(/gallery/, (route) => route.fulfill({ status: 503 }));
