@@ -73,7 +73,7 @@ pub(super) const STEPS: &[Step] = &[
     long("long-node", "test real servers (100,000 requests, rolling upgrades) and 20,000 simulated clusters", long::nodes),
     long("slow-variants", "run the further variants and seeds of the slow tests", long::slow_variants),
     long("lab-variants", "run the further variants of the tests that need Go", long::lab_variants).needs(FOR_GO),
-    long("long-labs", "check that classic bugs in Go Rafts are found and runs reproduce on three Go versions and older ones", long::labs).needs(FOR_GO),
+    long("long-labs", "check that classic bugs in Go Rafts are found and runs reproduce on four Go versions and older ones", long::labs).needs(FOR_GO),
     long("long-mutants", "check that every unlisted mutant of a Go Raft and its service is caught", long::mutants).needs(FOR_GO),
     long("long-platforms", "compile Rust and Go for macOS and Windows; reproduce a stress seed on arm64", long::platforms).needs(&[&PIP, &QEMU]),
     long("interop", "check all invariants on 500 clusters mixed with raft-rs nodes", long::short_interop),

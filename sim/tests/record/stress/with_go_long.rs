@@ -14,9 +14,9 @@ fn known_gos() -> Vec<PathBuf> {
 }
 
 #[test]
-#[ignore = "needs three versions of Go: cargo xtask test long-labs"]
+#[ignore = "needs four versions of Go: cargo xtask test long-labs"]
 fn each_known_go_repeats_the_labs_of_three_years_with_prints() {
-    assert_eq!(known_gos().len(), 3);
+    assert_eq!(known_gos().len(), 4);
     for (go, year) in known_gos().iter().flat_map(|go| [2024, 2025, 2026].map(|year| (go, year))) {
         let student = Student::of_year(year);
         let run = |flags: &str| report(with_go_of(go, student.stress(flags)), 0);
@@ -33,7 +33,7 @@ fn each_known_go_repeats_the_labs_of_three_years_with_prints() {
 }
 
 #[test]
-#[ignore = "needs three versions of Go: cargo xtask test long-labs"]
+#[ignore = "needs four versions of Go: cargo xtask test long-labs"]
 fn peers_repeats_its_runs_with_each_known_go() {
     for go in known_gos() {
         let student = Student::of_year(2024);

@@ -79,7 +79,7 @@ fn an_old_go_records_old_labs_and_downloads_a_go_for_virtual_time() {
 }
 
 #[test]
-#[ignore = "needs three versions of Go: cargo xtask test long-labs"]
+#[ignore = "needs four versions of Go: cargo xtask test long-labs"]
 fn each_known_go_has_in_virtual_time_the_timers_of_its_go_test() {
     for (go, line) in gos_in("GO_FOLDERS").iter().flat_map(|go| [(go, "go 1.22"), (go, "go 1.23")])
     {
