@@ -103,6 +103,7 @@ mod with_go {
             ),
             ("old-snapshot-unanswered", "snapshot-lost", &["got no reply", "handleSnapshot"]),
             ("snapshot-not-pending", "snapshot-install", &["pendingSnapshot"]),
+            ("compacted-entries-appended", "append-below-snapshot", &["in store", "another Index"]),
         ]);
     }
 

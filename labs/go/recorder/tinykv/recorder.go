@@ -602,8 +602,14 @@ func (r *recReader) compact(index, term uint64, source string) {
 	}
 }
 
+// recEntriesAfter begins at the first entry after index. A faulty log may repeat older ones behind it.
 func recEntriesAfter(index uint64, entries []pb.Entry) []pb.Entry {
-	return entries[sort.Search(len(entries), func(i int) bool { return entries[i].Index > index }):]
+	mayBeAfter := func(i int) bool { return entries[i].Index > index || entries[0].Index+uint64(i) > index }
+	entries = entries[sort.Search(len(entries), mayBeAfter):]
+	for len(entries) > 0 && entries[0].Index <= index {
+		entries = entries[1:]
+	}
+	return entries
 }
 
 // lastIndex asks the student's log. It returns 0 if that has no answer.
@@ -653,8 +659,12 @@ func (r *recReader) readLog(storage Storage) {
 	source := r.lines.of(recLog, same < len(r.entries))
 	r.entries = append(r.entries[:same], entries[same:]...)
 	var texts []string
-	for _, entry := range entries[same:] {
-		texts = append(texts, fmt.Sprintf("[%d,%s]", entry.Term, recCommand(entry)))
+	for i, entry := range entries[same:] {
+		text := fmt.Sprintf("%d,%s", entry.Term, recCommand(entry))
+		if entry.Index != r.snapshot+uint64(same+i+1) {
+			text += fmt.Sprintf(",%d", entry.Index)
+		}
+		texts = append(texts, "["+text+"]")
 	}
 	r.add(`"log","after":%d,"entries":[%s]%s`, r.snapshot+uint64(same), strings.Join(texts, ","), source)
 }

@@ -71,7 +71,7 @@ impl Cause {
             // One step of one peer can violate several invariants.
             _ if self.event.is_some() && self.event == later.event => true,
             (_, Race) => false,
-            (Violation(earlier), Violation(later)) => earlier.leads_to(later),
+            (Violation(earlier), Violation(later)) => recording.leads_to(earlier, later),
             (Violation(earlier), Raftstore(rule)) => rule.follows_symptom(earlier.symptom),
             (Violation(earlier), Stall(stall)) => stall.follows.contains(&earlier.symptom),
             (Violation(earlier), Crash) => recording.leads_to_crash(earlier),

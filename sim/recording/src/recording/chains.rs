@@ -5,35 +5,56 @@
 //! happened. The links follow the proof of safety: terms and votes give one leader, one leader gives
 //! matching logs, and these give equal state machines.
 //!
-//! Many violations do no harm in most runs. For these, the run must also connect the two.
+//! Many violations do no harm in most runs, so the run must also connect the two: by the entry, by the
+//! peer, or at least by the term. A new term begins with new votes, and its leader checks each log anew.
+//! So an entry or an election of a later term goes wrong only by a further mistake.
 
 use raft_model::invariants::Invariant::{CommitDurability, SnapshotFidelity, StateMachineSafety};
 
 use super::Symptom::{self, *};
 use super::finding::Occurrence;
 use super::raftstore_rule::RaftstoreRule::{self, *};
-use super::{Action, Finding, MessageType, Recording};
+use super::{Action, Event, Finding, MessageType, Recording};
 use crate::go_test::Complaint;
 
 impl Finding {
-    /// Returns true if `later` follows from this in their run.
-    pub fn leads_to(&self, later: &Self) -> bool {
-        let effect = later.occurrences[0];
-        let is_connected = |it: &Occurrence| match self.symptom {
-            // The later violation contradicts this very commit.
-            _ if self.symptom.commits_early() => {
-                effect.events.contains(&it.events[1]) || it.index == effect.index
-            }
-            // Only the peer that has forgotten its term obeys an old leader.
-            TermLost | TermFalls if later.index.is_some() => effect.ids.contains(&it.ids[1]),
-            _ => true,
-        };
-        let mut earlier = self.occurrences.iter().filter(|it| it.events[1] <= effect.events[1]);
-        self.symptom.leads_to(later.symptom) && earlier.any(is_connected)
+    /// The oldest term of the entries or the election that it is about, if that is known.
+    fn term_at_stake(&self) -> Option<u64> {
+        let peers = self.sightings.iter().map(|it| &it.peer);
+        match (self.symptom, self.index) {
+            (TwoLeaders | TwoVotes, _) => peers.map(|it| it.state.term).min()?,
+            // These go wrong within one peer, whatever the entry.
+            (symptom, _) if symptom.is_of_applying() || symptom == EntriesLost => None,
+            (_, index) => peers.filter_map(|it| it.log.term(index?)).min(),
+        }
     }
 }
 
 impl Recording {
+    /// The first event that can have had an effect on the finding: the beginning of its term.
+    pub(super) fn earliest_cause_of(&self, finding: &Finding) -> u64 {
+        let Some(term) = finding.term_at_stake() else { return 0 };
+        let begins = |it: &Event| matches!(it.action, Action::State { state, .. } if state.term >= Some(term));
+        self.events.iter().position(begins).map_or(0, |line| self.moment_of(line).events)
+    }
+
+    /// Returns true if `later` follows from `earlier`.
+    pub fn leads_to(&self, earlier: &Finding, later: &Finding) -> bool {
+        let (effect, since) = (later.occurrences[0], self.earliest_cause_of(later));
+        let is_connected = |it: &Occurrence| match earlier.symptom {
+            // The later violation contradicts this very commit.
+            _ if earlier.symptom.commits_early() => {
+                effect.events.contains(&it.events[1]) || it.index == effect.index
+            }
+            // Only the peer that has forgotten its term obeys an old leader.
+            TermLost | TermFalls if later.index.is_some() => effect.ids.contains(&it.ids[1]),
+            _ if later.symptom.is_of_applying() => effect.ids.contains(&it.ids[1]),
+            _ => since <= it.events[1],
+        };
+        let mut before = earlier.occurrences.iter().filter(|it| it.events[1] <= effect.events[1]);
+        earlier.symptom.leads_to(later.symptom) && before.any(is_connected)
+    }
+
     /// Returns true if the run's panic is that of a peer whose data the finding has damaged, or if it
     /// has ended a unit test with this finding.
     pub fn leads_to_crash(&self, finding: &Finding) -> bool {
@@ -101,7 +122,7 @@ impl Symptom {
             TwoVotes | OwnVoteGivenAway => forgets || self == TermFalls,
             TwoLeaders => forgets || matches!(self, TermFalls | TwoVotes),
             // No other peer can make a peer do these.
-            TermFalls | OldTermCommitted => false,
+            TermFalls | OldTermCommitted | IndexesOutOfOrder => false,
             LeaderCutsLog | LogsDiffer | TermsOutOfOrder | TailKept | CommitWithoutMajority => {
                 self.damages_logs() || matches!(self, TermLost | TermFalls)
             }
@@ -123,7 +144,7 @@ impl Symptom {
             | WriteLost
             | ValueNeverWritten
             | RefusedPutTakesEffect
-            | AnswersContradict => self.damages_data() || self.is_wrong_reply(),
+            | AnswersContradict => self.damages_state() || self.is_wrong_reply(),
             NoLeader | NoAgreement | EndlessElections | RequestFails | ClientWaits => {
                 self.can_stall()
             }
@@ -141,15 +162,14 @@ impl Symptom {
     /// Returns true if a tester that makes this complaint has seen the same violation. Its other messages
     /// about wrong data have no complaint.
     pub fn shows_as(self, complaint: Option<Complaint>, is_of_wrong_data: bool) -> bool {
-        let damages_state = matches!(self.invariant(), StateMachineSafety | SnapshotFidelity);
         let differs = matches!(self, CommitsDiffer | AppliesDiffer);
         match complaint {
             Some(Complaint::TwoLeaders) => self == TwoLeaders,
             Some(Complaint::CommitWithoutMajority) => self.invariant() == CommitDurability,
             Some(Complaint::ApplyOutOfOrder | Complaint::WrongSnapshot) => {
-                damages_state && !differs
+                self.damages_state() && !differs
             }
-            _ => is_of_wrong_data && (damages_state || self.is_wrong_reply()),
+            _ => is_of_wrong_data && (self.damages_state() || self.is_wrong_reply()),
         }
     }
 
@@ -167,6 +187,20 @@ impl Symptom {
             )
     }
 
+    /// Returns true if a state machine may be wrong after it. A damaged log harms one only through
+    /// such a further violation.
+    fn damages_state(self) -> bool {
+        matches!(self.invariant(), StateMachineSafety | SnapshotFidelity)
+    }
+
+    /// Returns true if a peer hands its own entries or its snapshot over in the wrong order.
+    fn is_of_applying(self) -> bool {
+        matches!(
+            self,
+            AppliesOutOfOrder | AppliesBehindSnapshot | SnapshotNotApplied | SnapshotGoesBack
+        )
+    }
+
     fn commits_early(self) -> bool {
         matches!(self, OldTermCommitted | CommitWithoutMajority | FollowerCommitsAlone)
     }
@@ -179,6 +213,7 @@ impl Symptom {
                 | LeaderCutsLog
                 | LogsDiffer
                 | TermsOutOfOrder
+                | IndexesOutOfOrder
                 | TailKept
                 | LeaderLacksEntry
                 | CommittedEntryCut
@@ -229,7 +264,7 @@ impl RaftstoreRule {
     pub fn follows_symptom(self, earlier: Symptom) -> bool {
         match self {
             StateFalls => matches!(earlier, TermFalls | TermLost | SnapshotGoesBack),
-            ReplicasDiffer | StaleRead | EpochReused => earlier.damages_data(),
+            ReplicasDiffer | StaleRead | EpochReused => earlier.damages_state(),
             _ => false,
         }
     }

@@ -216,6 +216,8 @@ pub struct Entry {
     pub term: u64,
     /// The command as text; none if it was not recorded.
     pub command: Option<Arc<str>>,
+    /// The index that the entry itself carries, if that is not its position in the log.
+    pub stated_index: Option<u64>,
 }
 
 impl Entry {

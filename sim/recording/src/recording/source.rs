@@ -78,6 +78,7 @@ impl Subject {
             HadCommit { .. } | Commits { .. } => Self::Commit,
             HasNow { .. } if symptom == Symptom::CommitFalls => Self::Commit,
             HadTerm { .. } | HasNow { .. } => Self::Term,
+            Appends { .. } if symptom == Symptom::IndexesOutOfOrder => Self::Log,
             HasTermAt { index, .. } => Self::Entry(index),
             HasCommand { entry, .. } | HasAfterTerm { entry, .. } | Appends { entry } => {
                 Self::Entry(entry.index)

@@ -83,10 +83,13 @@ fn list<T>(items: &[T], write: fn(&T) -> String) -> String {
     format!("[{}]", items.iter().map(write).collect::<Vec<_>>().join(","))
 }
 
-fn entry(Entry { term, command }: &Entry) -> String {
-    match command {
-        Some(command) => format!("[{term},{}]", quoted(command)),
-        None => format!("[{term}]"),
+fn entry(Entry { term, command, stated_index }: &Entry) -> String {
+    match (command.as_deref().map(quoted), stated_index) {
+        (command, Some(index)) => {
+            format!("[{term},{},{index}]", command.as_deref().unwrap_or("null"))
+        }
+        (Some(command), None) => format!("[{term},{command}]"),
+        (None, None) => format!("[{term}]"),
     }
 }
 

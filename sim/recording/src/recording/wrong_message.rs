@@ -75,8 +75,8 @@ impl MessageRule {
             ],
             Self::WrongLastLogTerm | Self::WrongLastLogIndex => &[LeaderLacksEntry, NoLeader],
             Self::WrongPrevLogTerm | Self::MismatchAccepted => &[
-                LogsDiffer, TermsOutOfOrder, CommitsDiffer, AppliesDiffer, FollowerCommitsAlone,
-                CommitWithoutMajority, NoAgreement,
+                LogsDiffer, TermsOutOfOrder, IndexesOutOfOrder, CommitsDiffer, AppliesDiffer,
+                FollowerCommitsAlone, CommitWithoutMajority, NoAgreement,
             ],
             Self::WrongLeaderCommit | Self::CommitBeyondRequest => &[FollowerCommitsAlone, CommitsDiffer, AppliesDiffer],
             Self::WrongSnapshotTerm => &[TailKept, CommittedEntryCut, NoAgreement],
@@ -175,7 +175,10 @@ impl Recording {
         let is_of_finding = self.stall.as_ref().is_some_and(|it| it.is_of_finding);
         for at in 0..self.findings.len() {
             let finding = &self.findings[at];
-            let fitting = breaches.iter().filter(|it| it.explains(self, finding));
+            let since = self.earliest_cause_of(finding);
+            let fitting = breaches
+                .iter()
+                .filter(|it| since <= it.moment.events && it.explains(self, finding));
             let message = match finding.violation.evidence[0] {
                 Evidence::Healthy { .. } => behind_stall.filter(|_| is_of_finding),
                 _ => fitting.min_by_key(|it| it.proof.is_none()),

@@ -145,6 +145,38 @@ fn a_violation_fails_a_test_only_if_the_run_connects_them() {
 }
 
 #[test]
+fn a_damaged_log_explains_nothing_in_a_later_term_or_in_another_peers_applies() {
+    let cut = "1 log after=0 entries=[]\n1 log after=0 entries=[[1,'a']]";
+    let differ = |term| {
+        let leads =
+            format!("0 state term={term} role='leader'; log after=1 entries=[[{term},'b']]");
+        format!("{leads}\n1 state term={term}; log after=1 entries=[[{term},'c']]")
+    };
+    assert_eq!(listed(&[&[cut, &differ(1)]]).len(), 1);
+    assert_eq!(listed(&[&[cut, &differ(2)]]).len(), 2);
+    let repeats = |peer| format!("{peer} apply index=1\n{peer} apply index=1");
+    assert_eq!(listed(&[&[cut, &repeats(1)]]).len(), 1);
+    assert_eq!(listed(&[&[cut, &repeats(2)]]).len(), 2);
+}
+
+#[test]
+fn replicas_differ_by_a_damaged_log_only_if_it_has_reached_a_state_machine() {
+    let (differ, wrong) = ("- note kind='replicas_differ' text='x'", "get wrong value");
+    let found = blamed(&["1 log after=0 entries=[]", differ], wrong);
+    assert_eq!(found, names([("replicas_differ", true), ("committed-entry-cut", false)]));
+    assert_eq!(blamed(&[EARLY_COMMIT, WRONG_APPLY, differ], wrong), names([(EARLY, true)]));
+}
+
+#[test]
+fn an_entry_with_another_index_is_the_cause_of_what_its_log_does_later() {
+    let lines = ["1 log after=1 entries=[[1,'a',1]]", "0 log after=1 entries=[[1,'b']]"];
+    assert_eq!(grouped([(&lines[..], None)])[0].cause.key(), "indexes-out-of-order");
+    assert_eq!(listed(&[&lines]).len(), 1);
+    let recording = judged(&lines, None).0;
+    assert_eq!(Recording::read(&recording.to_string()).unwrap().events(), recording.events());
+}
+
+#[test]
 fn a_failure_that_also_comes_alone_is_a_cause_of_its_own() {
     let runs: [&[&str]; 3] = [&[EARLY_COMMIT], &[EARLY_COMMIT, WRONG_APPLY], &[WRONG_APPLY]];
     assert_eq!(listed(&runs), [(Harm::WrongResult, 1), (Harm::Latent, 2)]);

@@ -66,6 +66,21 @@ fn a_handler_rejects_an_older_term_and_takes_a_newer_one() {
 }
 
 #[test]
+fn a_wrong_message_explains_nothing_in_a_term_that_begins_after_it() {
+    let rules = |term| {
+        let recording = lab(&format!(
+            "{SECOND_ENTRY}; send id=20 to=1 type='append' term=1 index=1 entries=1 | 1 state term=2 \
+             | 1 receive id=20; log after=1 entries=[[1,'b']]; {YES} \
+             | 1 state term={term}; log after=2 entries=[[{term},'c']] \
+             | 0 state term={term} role='follower'; log after=2 entries=[[{term},'d']]"
+        ));
+        let differ = recording.findings().iter().find(|it| it.symptom == Symptom::LogsDiffer);
+        differ.unwrap().wrong_message.as_ref().map(|it| it.rule)
+    };
+    assert_eq!([rules(2), rules(3)], [Some(OldTermAccepted), None]);
+}
+
+#[test]
 fn a_lease_and_a_pre_vote_may_ignore_a_newer_term() {
     for (kind, reject) in [("vote", true), ("pre_vote", false), ("vote", false)] {
         let request = format!("1 send id=20 to=0 type='{kind}' term=2 index=1 log_term=1");

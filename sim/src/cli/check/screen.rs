@@ -160,6 +160,9 @@ impl Screen<'_> {
             Races { found: 0, runs, unfinished, .. } => {
                 format!("none in {} ({unfinished} stopped early)", counted(*runs, "run"))
             }
+            Races { found, not_checked: Some(reason), .. } => {
+                format!("{found}; others not checked: {reason}")
+            }
             Races { found, runs, .. } => format!("{found} in {}", counted(*runs, "run")),
         };
         let mut lines =

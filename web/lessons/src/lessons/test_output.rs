@@ -47,7 +47,7 @@ pub fn lessons_for_symptom(symptom: Symptom) -> Vec<&'static Lesson> {
         OldTermCommitted => &["commit-rule-broken"],
         CommitWithoutMajority => &["match-index", "shrinking-log"],
         FollowerCommitsAlone | CommitsDiffer => &["heartbeat-check"],
-        LogsDiffer | TermsOutOfOrder | NoAgreement => &["log-repair"],
+        LogsDiffer | TermsOutOfOrder | IndexesOutOfOrder | NoAgreement => &["log-repair"],
         NoLeader => &["timer-restart", "split-vote"],
         EndlessElections => &["timer-restart"],
         TailKept

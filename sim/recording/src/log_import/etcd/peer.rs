@@ -131,7 +131,9 @@ impl Peer {
         let added = 0..last.saturating_sub(known.unwrap_or(0)).min(self.entries_max);
         self.end_log_with(
             last,
-            added.filter_map(|_| Some(Entry { term: term?, command: None })).collect(),
+            added
+                .filter_map(|_| Some(Entry { term: term?, command: None, stated_index: None }))
+                .collect(),
         );
     }
 

@@ -1,4 +1,5 @@
-//! Leaders only append, terms rise along a log, and logs with one equal entry are equal up to it.
+//! Leaders only append, indexes and terms rise along a log, and logs with one equal entry are equal up
+//! to it.
 
 use std::collections::BTreeMap;
 
@@ -57,6 +58,14 @@ impl Logs {
 
     fn check_entry(&mut self, index: u64, new: &Stored, findings: &mut Findings<'_>) {
         let entry = EntryId::new(new.entry.term, index);
+        if let Some(stated) = new.entry.stated_index.filter(|stated| *stated != index) {
+            let last = EntryId::new(new.previous_term.unwrap_or(0), index - 1);
+            let facts = [
+                Evidence::LogEnds { peer: new.place.peer(), last },
+                Evidence::Appends { entry: EntryId::new(entry.term, stated) },
+            ];
+            findings.add(Symptom::IndexesOutOfOrder, Some(index), facts.map(|it| (new.place, it)));
+        }
         let first = self.0.entry((index, entry.term)).or_insert_with(|| new.clone());
         if first.entry.differs_from(&new.entry) {
             let fact = |stored: &Stored| {

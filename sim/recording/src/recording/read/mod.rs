@@ -405,12 +405,12 @@ fn message(node: &Node<'_>) -> Result<Message> {
 }
 
 fn entry(node: &Node<'_>) -> Result<Entry> {
-    let (term, command) = match &node.value {
-        Value::List(pair) => (pair.first().unwrap_or(node), pair.get(1)),
-        _ => (node, None),
+    let (term, command, index) = match &node.value {
+        Value::List(parts) => (parts.first().unwrap_or(node), parts.get(1), parts.get(2)),
+        _ => (node, None, None),
     };
     let command = command.filter(|command| !command.is_null()).map(shared_text).transpose()?;
-    Ok(Entry { term: position(term)?, command })
+    Ok(Entry { term: position(term)?, command, stated_index: index.map(position).transpose()? })
 }
 
 pub(crate) fn role(node: &Node<'_>) -> Result<StateRole> {

@@ -389,6 +389,11 @@ impl Symptom {
                 &"how a follower checks prevLogIndex and prevLogTerm against its log, and how the leader builds AppendEntries: it must copy the entries.",
                 &"跟随者用 prevLogIndex 和 prevLogTerm 核对日志的地方，以及领导者构造追加的地方：条目必须复制一份。"
             ),
+            IndexesOutOfOrder => say!(
+                style,
+                &"how entries are appended. Each must have the Index after that of the one before it. A follower must skip the entries that it has, or that its snapshot has replaced.",
+                &"追加条目的地方。每个条目的 Index 必须紧接前一个条目。跟随者必须跳过已有的条目，以及已被快照替换的条目。"
+            ),
             LeaderLacksEntry => say!(
                 style,
                 &"the up-to-date check in RequestVote: compare last log terms first, then log lengths (paper, 5.4.1). Also check that candidates ignore stale votes.",

@@ -130,6 +130,11 @@ fn headline(
             "Terms are out of order in peer {peer}'s log.",
             "节点 {peer} 的日志中任期变小了。"
         ),
+        IndexesOutOfOrder => say!(
+            style,
+            "Entry {index} of peer {peer}'s log has another Index.",
+            "节点 {peer} 日志中第 {index} 个条目的 Index 与位置不符。"
+        ),
         LeaderLacksEntry => say!(
             style,
             "Leader {peer} is missing committed entry {index}.",
