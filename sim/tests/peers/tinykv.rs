@@ -132,6 +132,14 @@ mod with_go {
     }
 
     #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_leader_whose_term_is_not_saved_still_gets_its_change_of_members() {
+        let student = Student::new("tinykv", None);
+        student.replace("rawnode.go", "Term: rn.Raft.Term, ", "");
+        student.peers("--scenario remove-follower", 0);
+    }
+
+    #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn the_leader_of_two_is_left_to_a_raftstore() {
         let student = Student::new("tinykv", Some("leader-of-two-leaves"));

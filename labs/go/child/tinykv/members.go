@@ -70,8 +70,9 @@ func (p *peer) isNew(change pb.ConfChange) bool {
 // term. Only then do the old and the new majorities overlap.
 func (p *peer) proposeChange(change pb.ConfChange) {
 	isChange := func(entry pb.Entry) bool { return entry.EntryType == pb.EntryType_EntryConfChange }
-	term, _ := p.disk.Term(p.disk.applied)
-	isSettled := term == p.disk.hard.Term && !slices.ContainsFunc(entriesAfter(p.disk.applied, p.disk.entries), isChange)
+	// A faulty Ready may leave the disk behind, and the reader may not know the field.
+	term := max(p.reader.Term(), p.disk.hard.Term)
+	isSettled := p.appliedTerm == term && !slices.ContainsFunc(entriesAfter(p.disk.applied, p.disk.entries), isChange)
 	if p.reader.Leads() && isSettled && p.isNew(change) {
 		call(reflect.ValueOf(p.node).MethodByName("ProposeConfChange"), change)
 	}

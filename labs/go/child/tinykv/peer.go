@@ -28,6 +28,8 @@ type peer struct {
 	rounds  int
 	reader  reader
 
+	appliedTerm uint64 // of the last entry that it has applied in this life
+
 	// The raftstore compacts while it handles a Ready, so a Raft may rely on an Advance after it.
 	mustAdvance bool
 }
@@ -151,7 +153,7 @@ func (p *peer) apply(ready raft.Ready, a *protocol.Answer) {
 		}
 		a.AddText(p.id, p.reader.Apply(entry))
 		if entry.Index > p.disk.applied {
-			p.disk.applied, p.rounds = entry.Index, 0
+			p.disk.applied, p.appliedTerm, p.rounds = entry.Index, entry.Term, 0
 			p.applyChange(entry, a)
 		}
 	}
