@@ -1,5 +1,5 @@
 //! The panels of the page. Each panel has a folder or a file with the code that computes its data
-//! and draws it. Its texts are in `i18n/`. A panel does not import another panel.
+//! and draws it. Its texts are in `web/texts/`. A panel does not import another panel.
 
 pub(crate) mod charts;
 pub(crate) mod cluster;

@@ -1,7 +1,7 @@
 //! The narration of a run: what happened, and why.
 //!
-//! A [`Caption`] is made of [`Claim`]s, and `i18n` has one sentence for each kind of claim. So the
-//! page can say nothing below the picture that is not also data, and `visit_tests` checks that
+//! A [`Caption`] is made of [`Claim`]s, and the texts have one sentence for each kind of claim. So
+//! the page can say nothing below the picture that is not also data, and `visit_tests` checks that
 //! data against the run.
 //!
 //! Two rules keep a caption true. It is made when its event happens, from the world of that moment:

@@ -1,5 +1,5 @@
 //! What several panels say in words about the world: why an event happened, and which actions are
-//! available. Everything here needs the texts of `i18n`; data that needs none belongs in `model`.
+//! available. Everything here needs texts; data that needs none belongs in `web/model/`.
 
 pub mod available_actions;
 pub mod caption;
