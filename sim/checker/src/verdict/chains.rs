@@ -109,8 +109,13 @@ impl Cause {
             AnsweredTwice => self.quote.is_some() && self.quote == later.quote,
             _ if diagnosis.is_some_and(Diagnosis::is_blocked) => false,
             // The region goes on with the wrong members or keys.
-            StoreMetaDiffers | MembersDiffer | EpochReused => true,
-            ReplicasDiffer | StaleRead | WrongResponse => is_message,
+            StoreMetaDiffers | MembersDiffer | EpochReused => {
+                !matches!(kind, Kind::Crash) || recording.panics_in_store_of(rule)
+            }
+            // Wrong data keeps no request waiting.
+            ReplicasDiffer | StaleRead | WrongResponse => {
+                is_message && (later.harm == Harm::WrongResult || recording.has_polled_a_store())
+            }
             NeverAnswered => match diagnosis {
                 Some(diagnosis) => diagnosis == Diagnosis::NoCommands,
                 None => !matches!(kind, Kind::Crash) && later.may_be_timeout(),

@@ -53,8 +53,12 @@ const PHRASES: [(Complaint, &[&str]); 13] = [
     ),
 ];
 
-/// The same for wrong replies in the labs that are not recorded, and that no lesson is about.
-const WRONG_REPLIES: [&str; 19] = [
+/// The same for the wrong replies that no lesson is about.
+const WRONG_REPLIES: [&str; 22] = [
+    // TinyKV
+    "panic: expected value ",
+    "panic: len(resp.responses)",
+    "panic: resp.responses[",
     // kvsrv and its lock
     "not in return",
     "in returned values",

@@ -88,6 +88,12 @@ impl Recording {
         self.events[..end].iter().skip(start.unwrap_or(end)).map(|event| &event.action)
     }
 
+    /// Returns true if the run's panic is that of the store which has violated this rule.
+    pub fn panics_in_store_of(&self, rule: RaftstoreRule) -> bool {
+        let Some(panic) = self.panic() else { return false };
+        self.raftstore_findings().iter().any(|it| it.rule == rule && it.peer == Some(panic.peer))
+    }
+
     /// Returns true if a store has been stopped after the violation of this rule. Its next start may
     /// panic before it has a line.
     pub fn stops_after(&self, rule: RaftstoreRule) -> bool {

@@ -83,6 +83,13 @@ impl Recording {
         }
     }
 
+    /// Returns true if the tester has given up while it read a store's disk. It sends nothing then.
+    pub fn has_polled_a_store(&self) -> bool {
+        const NOTE: &str = "The test timed out waiting for a store to ";
+        let mut actions = self.events.iter().rev().map(|event| &event.action);
+        actions.any(|action| matches!(action, Action::Note(note) if note.text.starts_with(NOTE)))
+    }
+
     /// The id of the region that the recording shows, if a raftstore ran.
     pub fn region(&self) -> Option<u64> {
         self.header.region

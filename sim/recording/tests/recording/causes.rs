@@ -168,6 +168,29 @@ fn replicas_differ_by_a_damaged_log_only_if_it_has_reached_a_state_machine() {
 }
 
 #[test]
+fn wrong_data_fails_only_a_test_that_has_seen_data() {
+    let differ = "- note kind='replicas_differ' text='x'";
+    let fails = |waits_for: &str, failure: &str| {
+        let text = format!("The test timed out waiting for {waits_for}.").replace(' ', r"\u0020");
+        let gives_up = format!("- note kind='gives_up' text='{text}'");
+        blamed(&[differ, &gives_up], failure).contains(&("replicas_differ".into(), true))
+    };
+    let panic = |words| format!("panic: {words}\nkv/test_raftstore/cluster.go:7");
+    assert!(!fails("[Put]", &panic("request timeout")));
+    assert!(fails("[Get]", &panic("expected value a, but got b")));
+    assert!(fails("a store to have the expected value", &panic("can't get value 76 for key 6b")));
+}
+
+#[test]
+fn a_wrong_region_explains_only_the_panic_of_its_store() {
+    for (store, fails) in [(2, true), (1, false)] {
+        let note = format!("- note kind='store_meta_differs' text='x' about={{'peer':{store}}}");
+        let found = blamed(&[&note, &panic_from(7)], "panic: boom");
+        assert!(found.contains(&("store_meta_differs".into(), fails)), "{found:?}");
+    }
+}
+
+#[test]
 fn an_entry_with_another_index_is_the_cause_of_what_its_log_does_later() {
     let lines = ["1 log after=1 entries=[[1,'a',1]]", "0 log after=1 entries=[[1,'b']]"];
     assert_eq!(grouped([(&lines[..], None)])[0].cause.key(), "indexes-out-of-order");

@@ -270,7 +270,7 @@ impl Stall {
             _ if row.rank().is_none() || recording.is_service_stuck() => false,
             // The finding on a waiting client says better why its command does not arrive.
             Diagnosis::NoCommands if !recording.clients.is_empty() => false,
-            Diagnosis::NoCommands if has_polled_a_store(recording) => false,
+            Diagnosis::NoCommands if recording.has_polled_a_store() => false,
             _ if is_of_finding => true,
             Diagnosis::Refused { .. } if row.ticks.len() >= REFUSALS_IN_ANY_CASE => true,
             _ if recording.header.hidden_faults => false,
@@ -294,13 +294,6 @@ impl Stall {
             has_violation,
         })
     }
-}
-
-/// Returns true if TinyKV's tester has given up while it read a store's disk. It sends nothing then.
-fn has_polled_a_store(recording: &Recording) -> bool {
-    const NOTE: &str = "The test timed out waiting for a store to ";
-    let mut actions = recording.events.iter().rev().map(|event| &event.action);
-    actions.any(|action| matches!(action, Action::Note(note) if note.text.starts_with(NOTE)))
 }
 
 fn commands(window: &Window<'_>) -> StallRow {
