@@ -76,7 +76,7 @@ mod with_go {
             "pb.ConfChange) interface{} {",
         );
         student.peers("--scenario transfer", 0);
-        student.peers("--scenario remove-follower", 0);
+        assert_has(&student.peers("--scenario remove-follower", 1), &["I11", "1 cause"]);
     }
 
     #[test]
@@ -133,10 +133,10 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
-    fn a_leader_whose_term_is_not_saved_still_gets_its_change_of_members() {
+    fn an_unsaved_term_is_not_taken_for_an_ignored_change_of_members() {
         let student = Student::new("tinykv", None);
         student.replace("rawnode.go", "Term: rn.Raft.Term, ", "");
-        student.peers("--scenario remove-follower", 0);
+        assert_has(&student.peers("--scenario remove-follower", 1), &["I11", "1 cause"]);
     }
 
     #[test]
