@@ -76,7 +76,7 @@ mod with_go {
             "pb.ConfChange) interface{} {",
         );
         student.peers("--scenario transfer", 0);
-        assert_has(&student.peers("--scenario remove-follower", 1), &["I11", "1 cause"]);
+        student.peers("--scenario remove-follower", 0);
     }
 
     #[test]

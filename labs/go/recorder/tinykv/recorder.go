@@ -179,12 +179,8 @@ func recOpenFile(hasClock bool) {
 	rec.hasMembers = strings.Contains(recRunningTest(hasClock), "3A")
 	header := `{"recording":1,"made_by":"TinyKV","test":"%s","steps":%t,"members_change":%t}` + "\n"
 	recWrite(fmt.Sprintf(header, test, !hasClock, rec.hasMembers))
-	needed := []*recField{recID, recTerm, recVote, recRole, recCommit, recLog, recApplied, recOutbox}
-	if rec.hasMembers {
-		needed = append(needed, recMembers)
-	}
-	for _, field := range needed {
-		if field.path == nil {
+	for _, field := range []*recField{recID, recTerm, recVote, recRole, recCommit, recLog, recApplied, recOutbox, recMembers} {
+		if field.path == nil && (field != recMembers || rec.hasMembers) {
 			kind := map[bool]string{true: "unread", false: "remark"}[field.isGiven]
 			recWrite(recNoteLine(kind, field.complaint()))
 		}
@@ -441,11 +437,9 @@ func (f *recField) number(r *Raft) uint64 { return recNumber(f.in(r)) }
 // recNumber returns 0 for a negative number, which can only mean "nobody".
 func recNumber(v reflect.Value) uint64 {
 	switch {
-	case !v.IsValid():
-		return 0
 	case v.Kind() >= reflect.Uint:
 		return v.Uint()
-	case v.Int() > 0:
+	case v.IsValid() && v.Int() > 0:
 		return uint64(v.Int())
 	}
 	return 0
@@ -567,8 +561,7 @@ func (r *recReader) readState(storage Storage) {
 }
 
 func (r *recReader) readSnapshot(storage Storage) {
-	var index, term uint64
-	source := ""
+	index, term, source := uint64(0), uint64(0), ""
 	if storage != nil {
 		if first, err := storage.FirstIndex(); err == nil && first > r.snapshot+1 {
 			index = first - 1
@@ -595,19 +588,16 @@ func (r *recReader) compact(index, term uint64, source string) {
 	if r.compacted = nil; index <= r.state.commit {
 		r.compacted = r.entries[:len(r.entries)-len(rest)]
 	}
-	if r.snapshot, r.entries = index, rest; term > 0 {
-		r.add(`"snapshot","index":%d,"term":%d%s`, index, term, source)
-	} else {
-		r.add(`"snapshot","index":%d%s`, index, source)
-	}
+	r.snapshot, r.entries = index, rest
+	knownTerm := map[bool]string{true: fmt.Sprintf(`,"term":%d`, term)}[term > 0]
+	r.add(`"snapshot","index":%d%s%s`, index, knownTerm, source)
 }
 
 // recEntriesAfter begins at the first entry after index. A faulty log may repeat older ones behind it.
 func recEntriesAfter(index uint64, entries []pb.Entry) []pb.Entry {
 	mayBeAfter := func(i int) bool { return entries[i].Index > index || entries[0].Index+uint64(i) > index }
-	entries = entries[sort.Search(len(entries), mayBeAfter):]
 	for len(entries) > 0 && entries[0].Index <= index {
-		entries = entries[1:]
+		entries = entries[sort.Search(len(entries), mayBeAfter):]
 	}
 	return entries
 }
