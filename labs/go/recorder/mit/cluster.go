@@ -33,6 +33,7 @@ type recCluster struct {
 // recPeer is one life of a peer, from Make to Kill.
 type recPeer struct {
 	changedAt        int64 // the time of the next change: after its causes, before its messages
+	lockedAt         int64 // earlier than changedAt if a reply has arrived while the lock was held
 	me               int64
 	cluster          *recCluster
 	raft             reflect.Value

@@ -36,7 +36,8 @@ func (m *recMutex) Lock() {
 		m.attach()
 	}
 	if m.peer != nil {
-		atomic.StoreInt64(&m.peer.changedAt, recNow())
+		m.peer.lockedAt = recNow()
+		atomic.StoreInt64(&m.peer.changedAt, m.peer.lockedAt)
 		m.peer.lines.locked()
 		atomic.StoreInt32(&m.isHeld, 1)
 	}

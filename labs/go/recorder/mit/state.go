@@ -23,7 +23,14 @@ func (p *recPeer) look() {
 				p.cluster.note(recNoteRemark, "the log is modified without holding Raft's lock, so changes may be recorded late.")
 			}
 		}()
-		p.write(atomic.LoadInt64(&p.changedAt), p.changes()...)
+		wasLeader := p.state.role == "leader"
+		events, ofLog := p.changes(), 0
+		// No reply causes a leader's entries, and its appends may have left before it unlocks.
+		for wasLeader && p.state.role == "leader" && ofLog < len(events) && !strings.HasPrefix(events[ofLog], `"state"`) {
+			ofLog++
+		}
+		p.write(p.lockedAt, events[:ofLog]...)
+		p.write(atomic.LoadInt64(&p.changedAt), events[ofLog:]...)
 	})
 }
 

@@ -36,3 +36,17 @@ fn each_message_has_the_line_that_sent_or_handled_it() {
     assert!(!sources(r#""entries":0,"#).contains(&sources(r#""entries":1,"#)[0]));
     assert!(sources("snapshot_response")[0].contains(" InstallSnapshot"));
 }
+
+/// On a busy machine, the followers answer before the leader gets to unlock.
+#[test]
+#[ignore = "needs Go: cargo xtask test labs"]
+fn a_leader_that_is_slow_to_unlock_has_its_entries_before_it_sends_them() {
+    let student = Student::new("mit", Some("commit-old-term"));
+    let end = "return rf.lastIndex(), rf.currentTerm, true";
+    let slow = "if command == 101 { time.Sleep(heartbeatInterval / 2) }";
+    student.replace("raft.go", end, &format!("{slow}\n{end}"));
+    let first = "cfg.one(101, 3)\n\tstoreAloneAndCrash";
+    student.replace("test_test.go", first, &format!("cfg.one(100, 3)\n{first}"));
+    let output = student.record("-run=Figure8 -count 10", 1);
+    assert!(output.contains("commits entry 3 from an older term"), "{output}");
+}
