@@ -27,6 +27,7 @@ use crate::machine::Program;
 use crate::member::Request;
 use crate::options::Start;
 use crate::recovery;
+use crate::retention::Limits;
 use crate::rng::Rng;
 use crate::state::{IDEMPOTENCY_FAMILY, State, Table};
 use crate::status::Status;
@@ -389,10 +390,15 @@ fn only_the_time_with_a_leader_counts_for_retries() {
 }
 
 #[test]
-fn keys_age_without_writes_and_a_restart_loses_none_of_that_time() {
+fn full_keys_age_without_writes_and_a_restart_loses_none_of_that_time() {
     let mut cluster = Cluster::running(&[Program::of::<Add>()], &[0]);
-    let call = Call { json: "1".into(), idempotency_key: Some("k".into()), ..Call::default() };
-    cluster.ask(0, Request::Write(call)).unwrap();
+    cluster.key_limits = Limits { old_keys: 0, old_bytes: 0, all_bytes: 1 };
+    cluster.crash(0);
+    cluster.restart(0);
+    for key in ["k", "l"] {
+        let call = Call { json: "1".into(), idempotency_key: Some(key.into()), ..Call::default() };
+        cluster.ask(0, Request::Write(call)).unwrap();
+    }
     let is_idle_after = |cluster: &mut Cluster<'static>, seconds: u64| {
         cluster.pass(seconds * 1000 / TICK_MS).unwrap();
         cluster.crash(0);

@@ -77,6 +77,24 @@ fn the_member_that_has_the_writes_stops_for_good_and_keeps_them() {
 }
 
 #[test]
+fn idle_seconds_with_a_young_key_are_no_writes_that_hinder_a_recovery() {
+    let mut cluster = Cluster::of_three(0);
+    let [intact, copied, absent] = [0, 1, 2].map(|it| (cluster.leader() + it) % 3);
+    let call = Call { json: "1".into(), idempotency_key: Some("k".into()), ..Call::default() };
+    cluster.ask(intact, Request::Write(call)).unwrap();
+    cluster.pass(10).unwrap();
+    let copy = cluster.machines[copied].disk.clone();
+    cluster.crash(absent);
+    (0..2).for_each(|_| drop(cluster.ask(intact, write(0)).unwrap()));
+    THREE.into_iter().for_each(|it| cluster.crash(it));
+    cluster.pass(40).unwrap();
+    cluster.machines[copied].disk = copy;
+    [copied, absent].into_iter().for_each(|it| cluster.restart(it));
+    cluster.pass_unjudged(60 + 5000 / TICK_MS);
+    assert_eq!(count(&recovered(&cluster.disks(&THREE), cluster.program(0)).unwrap()), Some(4));
+}
+
+#[test]
 fn a_recovery_keeps_the_writes_if_their_member_has_won_the_next_election() {
     let mut cluster = Cluster::of_three(0);
     let [intact, copied, absent] = [0, 1, 2].map(|it| (cluster.leader() + it) % 3);
