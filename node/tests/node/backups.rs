@@ -112,13 +112,17 @@ fn the_printed_name_admits_only_its_cluster_and_survives_a_restore_and_a_recover
     assert!(fails(&format!("--join {} {own}", spare.peer)));
     drop(real);
     fs::write(folder.path().join("old"), SAMPLE).unwrap();
-    for (data, args) in
-        [("1", "--restore backup"), ("2", "--recover real"), ("3", &format!("--restore old {own}"))]
-    {
+    assert!(fails(&format!("--restore old {own}")));
+    let old = name(&create("old-1", "--restore old"));
+    for (data, args, own) in [
+        ("1", "--restore backup", &own),
+        ("2", "--recover real", &own),
+        ("3", &format!("--restore old {old}"), &old),
+    ] {
         let first = create(data, args);
         let join = format!("--join {} {own}", first.peer);
         let second = Server::start(&setup, format!("{data}b").as_ref(), &join);
-        assert_eq!(name(&second), own);
+        assert_eq!(&name(&second), own);
     }
 }
 
