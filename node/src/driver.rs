@@ -5,7 +5,7 @@
 //! too long, the watchdog takes the driver out and gives it to a new thread.
 
 use std::collections::HashMap;
-use std::sync::mpsc::Receiver;
+use std::sync::mpsc::{Receiver, Sender};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -31,6 +31,8 @@ pub(crate) enum Event {
     /// Without a request the callback runs at once.
     Call(Option<Request>, Callback),
     Shutdown,
+    /// The sender is dropped when the member's file needs no write-ahead log any more.
+    StopWal(Sender<()>),
 }
 
 /// A driver's connection to the handles of its node.
@@ -192,6 +194,7 @@ impl Driver {
                     self.member.request(self.last_request, request);
                 }
                 Event::Shutdown => self.member.shut_down(),
+                Event::StopWal(_waiter) => self.io.disk.stop_wal()?,
             }
         }
         if self.member.has_extended_deadlines() {

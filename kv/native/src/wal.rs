@@ -137,7 +137,7 @@ pub(crate) fn read(
     let (mut waiting, mut end) = (Waiting::default(), 0);
     let Some(WalState { generation, bytes: Some(bytes) }) = state else { return Ok(waiting) };
     if bytes != content.len() as u64 {
-        return damaged("is missing or truncated");
+        return damaged("is missing or truncated: it must move together with the database");
     }
     let records = (0..content.len()).step_by(BLOCK_BYTES).filter_map(|it| Record::at(content, it));
     for record in records.filter(|it| it.generation == generation) {

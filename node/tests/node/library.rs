@@ -125,6 +125,17 @@ async fn only_create_begins_a_cluster_and_only_where_a_node_has_found_none() {
 }
 
 #[tokio::test]
+async fn a_dropped_node_needs_no_write_ahead_log_even_if_its_process_ends_at_once() {
+    let folder = tempdir().unwrap();
+    let [leader, _second, _third] = three(folder.path()).await;
+    leader.write(push("a")).await.unwrap();
+    let log = folder.path().join("1/node.redb.wal");
+    assert!(log.exists());
+    drop(leader);
+    assert!(!log.exists());
+}
+
+#[tokio::test]
 async fn a_backup_and_the_best_survivor_each_give_a_new_cluster() {
     let folder = tempdir().unwrap();
     let (folder, file) = (folder.path(), folder.path().join("backup"));
