@@ -652,7 +652,7 @@ func (r *recReader) readLog(storage Storage) {
 	for i, entry := range entries[same:] {
 		text := fmt.Sprintf("%d,%s", entry.Term, recCommand(entry))
 		if entry.Index != r.snapshot+uint64(same+i+1) {
-			text += fmt.Sprintf(",%d", entry.Index)
+			text += fmt.Sprintf(`,{"stated_index":%d}`, entry.Index)
 		}
 		texts = append(texts, "["+text+"]")
 	}

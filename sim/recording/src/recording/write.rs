@@ -86,7 +86,8 @@ fn list<T>(items: &[T], write: fn(&T) -> String) -> String {
 fn entry(Entry { term, command, stated_index }: &Entry) -> String {
     match (command.as_deref().map(quoted), stated_index) {
         (command, Some(index)) => {
-            format!("[{term},{},{index}]", command.as_deref().unwrap_or("null"))
+            let command = command.as_deref().unwrap_or("null");
+            format!(r#"[{term},{command},{{"stated_index":{index}}}]"#)
         }
         (Some(command), None) => format!("[{term},{command}]"),
         (None, None) => format!("[{term}]"),

@@ -192,7 +192,8 @@ fn a_wrong_region_explains_only_the_panic_of_its_store() {
 
 #[test]
 fn an_entry_with_another_index_is_the_cause_of_what_its_log_does_later() {
-    let lines = ["1 log after=1 entries=[[1,'a',1]]", "0 log after=1 entries=[[1,'b']]"];
+    let lines =
+        ["1 log after=1 entries=[[1,'a',{'stated_index':1}]]", "0 log after=1 entries=[[1,'b']]"];
     assert_eq!(grouped([(&lines[..], None)])[0].cause.key(), "indexes-out-of-order");
     assert_eq!(listed(&[&lines]).len(), 1);
     let recording = judged(&lines, None).0;

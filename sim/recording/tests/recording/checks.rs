@@ -93,7 +93,10 @@ fn logs_match_and_lose_nothing_that_must_stay() {
     tells_apart(LogsDiffer, "2 log after=0 entries=[[1?]]", ",'b'", "");
     tells_apart(LogsDiffer, "1 log after=1 entries=[3] | 2 log after=0 entries=[?,3]", "2", "1");
     tells_apart(TermsOutOfOrder, "2 log after=0 entries=[3,?]", "2", "3");
-    tells_apart(IndexesOutOfOrder, "1 log after=1 entries=[[1,null,?]]", "1", "2");
+    for harmless in ["{'stated_index':2}", "1", "'client'", "null"] {
+        let line = "1 log after=1 entries=[[1,null,?]]";
+        tells_apart(IndexesOutOfOrder, line, "{'stated_index':1}", harmless);
+    }
     let cut = "0 log after=1 entries=[1] | 0 log after=1 entries=[]; state ?";
     tells_apart(LeaderCutsLog, cut, "term=1", "term=2 role='follower'");
     tells_apart(CommittedEntryCut, "1 log after=0 entries=[]?", "", "; snapshot index=1");

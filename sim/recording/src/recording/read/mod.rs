@@ -405,12 +405,14 @@ fn message(node: &Node<'_>) -> Result<Message> {
 }
 
 fn entry(node: &Node<'_>) -> Result<Entry> {
-    let (term, command, index) = match &node.value {
+    let (term, command, more) = match &node.value {
         Value::List(parts) => (parts.first().unwrap_or(node), parts.get(1), parts.get(2)),
         _ => (node, None, None),
     };
     let command = command.filter(|command| !command.is_null()).map(shared_text).transpose()?;
-    Ok(Entry { term: position(term)?, command, stated_index: index.map(position).transpose()? })
+    // A program may report its own entries, whose third item means something else.
+    let stated_index = more.and_then(|it| it.member("stated_index")).map(position).transpose()?;
+    Ok(Entry { term: position(term)?, command, stated_index })
 }
 
 pub(crate) fn role(node: &Node<'_>) -> Result<StateRole> {
