@@ -74,7 +74,14 @@ impl Comparison {
     /// # Errors
     /// The changed scenario is not valid.
     pub fn new(here: &Timeline, change: SettingChange) -> Result<Self, ScenarioError> {
-        let mut world = World::new(&change.apply_to(&here.scenario()))?;
+        let mut scenario = change.apply_to(&here.scenario());
+        let with_renewal = |timed: TimedCommand| {
+            let (at_us, renewal) = (timed.at_us, change.renewal_after(&timed.command));
+            [Some(timed), renewal.map(|command| TimedCommand { at_us, command })]
+        };
+        scenario.commands =
+            scenario.commands.into_iter().flat_map(with_renewal).flatten().collect();
+        let mut world = World::new(&scenario)?;
         // The description of the difference needs the decisions inside the peers.
         world.listen();
         world.observe_like(here.world());
@@ -158,6 +165,7 @@ impl Comparison {
             // Ignore the error. After a violation the second world accepts no commands, and it
             // stays at the violation so that the user can see it.
             let _ = self.other.apply(self.change.command_for_second_run(&timed.command));
+            let _ = self.change.renewal_after(&timed.command).map(|it| self.other.apply(it));
             self.done += 1;
         }
         true

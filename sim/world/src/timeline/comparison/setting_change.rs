@@ -184,11 +184,19 @@ impl SettingChange {
     pub fn validate(self, scenario: &Scenario) -> Result<(), ScenarioError> {
         let changed = self.apply_to(scenario);
         World::validate_scenario(&changed)?;
-        let changes = changed.commands.iter().filter_map(|timed| match &timed.command {
-            Command::Configure(new) => Some(new),
-            _ => None,
-        });
-        changes.into_iter().try_fold(changed.settings, |old, new| new.applied_to(old)).map(drop)
+        let (mut first, mut second) = (scenario.settings, changed.settings);
+        for (own, other) in scenario.commands.iter().zip(&changed.commands) {
+            if let (Command::Configure(own), Command::Configure(other)) =
+                (&own.command, &other.command)
+            {
+                // A `configure` with an invalid result does nothing.
+                (first, second) = match own.applied_to(first) {
+                    Ok(first) => (first, other.applied_to(second)?),
+                    Err(_) => (first, other.applied_to(second).unwrap_or(second)),
+                };
+            }
+        }
+        Ok(())
     }
 
     /// A command as the second run gets it. That run keeps this setting from start to end.
@@ -203,7 +211,17 @@ impl SettingChange {
             (Command::WriteEvery { keys, .. }, Self::WriteEvery(every_us)) => {
                 Command::WriteEvery { every_us, keys: keys.clone() }
             }
+            (Command::SetLoss { .. }, Self::Loss(permille)) => Command::SetLoss { permille },
             _ => command.clone(),
+        }
+    }
+
+    /// The command that brings this setting back after `command` has ended it. A judged run does
+    /// without it, because its recovery is checked on a healed network.
+    pub(super) fn renewal_after(self, command: &Command) -> Option<Command> {
+        match (command, self) {
+            (Command::HealAll, Self::Loss(permille @ 1..)) => Some(Command::SetLoss { permille }),
+            _ => None,
         }
     }
 

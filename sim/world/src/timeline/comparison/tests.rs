@@ -172,3 +172,31 @@ fn the_second_run_keeps_its_setting_when_the_first_one_is_configured() {
     let second = comparison.world().present().settings;
     assert_eq!((second.election_tick, second.log_gc_entries), (10, 50));
 }
+
+#[test]
+fn a_configure_that_does_nothing_rules_out_no_change() {
+    use raft_model::scenario::{NewSettings, TimedCommand};
+    let mut scenario = Scenario::new(1);
+    let changes = SettingChange::all(&scenario);
+    let invalid = NewSettings { reads: Some(Reads::Lease), ..NewSettings::default() };
+    assert!(invalid.applied_to(scenario.settings).is_err());
+    let command = Command::Configure(Box::new(invalid));
+    scenario.commands.push(TimedCommand { at_us: 1_000, command });
+    assert_eq!(SettingChange::all(&scenario), changes);
+}
+
+#[test]
+fn the_second_run_keeps_its_loss_whether_it_begins_before_or_after_a_healing() {
+    for command in [Command::HealAll, Command::SetLoss { permille: 1 }] {
+        let mut here = timeline();
+        let early = beside(&mut here, SettingChange::Loss(1_000), 100_000);
+        here.apply(command).unwrap();
+        let late = Comparison::new(&here, SettingChange::Loss(1_000)).unwrap();
+        here.run_until(3_000_000, || true);
+        assert!(here.world().leader().is_some());
+        for mut comparison in [early, late] {
+            comparison.follow(&here, || true);
+            assert_eq!(comparison.world().leader(), None);
+        }
+    }
+}
