@@ -75,6 +75,21 @@ impl World {
         &self.regular_client.keys
     }
 
+    /// Returns true if the regular client waits for a write. It does so even after a stop.
+    pub fn has_regular_write(&self) -> bool {
+        self.regular_client.pending.is_some()
+    }
+
+    /// Returns true for its write to a key that a command has since taken from the regular client.
+    /// Sent again, it would overwrite what the key's new owner has written.
+    pub(super) fn is_regular_write_outdated(&self, request: u64) -> bool {
+        let RegularClient { pending, keys, .. } = &self.regular_client;
+        let is_left = |it: &Request| matches!(&it.op, Op::Put { key, .. } if !keys.contains(key));
+        *pending == Some(request)
+            && !keys.is_empty()
+            && self.clients.get(request).is_some_and(is_left)
+    }
+
     fn wait_for_next_write(&mut self) {
         let client = &mut self.regular_client;
         client.pause += 1;

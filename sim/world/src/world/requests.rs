@@ -77,6 +77,9 @@ impl World {
     }
 
     pub(super) fn attempt(&mut self, request: u64, hint: Option<u64>) {
+        if self.is_regular_write_outdated(request) {
+            return self.deadline(request);
+        }
         let peers = self.present.stores();
         let Some((attempt, target)) = self.clients.attempt(request, hint, peers, self.now_us)
         else {

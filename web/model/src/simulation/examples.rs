@@ -54,6 +54,11 @@ impl Simulation {
         commands.iter().for_each(|command| self.user_keys.add(command));
     }
 
+    /// Lets examples write `key`, because a lesson's task is about it.
+    pub fn release_key(&mut self, key: &str) {
+        self.user_keys.0.remove(key.as_bytes());
+    }
+
     pub fn holds_user_keys(&self) -> bool {
         !self.user_keys.0.is_empty()
     }
@@ -89,22 +94,23 @@ impl Simulation {
         writer_keys(self.world()).iter().map(|key| self.user_keys.free(key)).collect()
     }
 
-    /// The command that gets the automatic client out of the way of `commands`, if it runs.
+    /// The command that gets the automatic client out of the way of `commands`.
     ///
     /// The client that a run begins with stops when the user begins to use the store. One that they
-    /// have started goes on, with free keys. A script that names no keys has asked for the usual ones.
+    /// have started goes on, with free keys. Either gives up a write to a key that it has lost.
     pub fn change_of_writer(&self, commands: &[Command]) -> Option<Command> {
         let uses_store = |it: &Command| matches!(it, Command::Request { op, .. } if !op.is_admin());
-        let (world, every_us) = (self.world(), self.world().writes_every_us());
-        if every_us == 0 || !commands.iter().any(uses_store) {
+        if !commands.iter().any(uses_store) {
             return None;
         }
+        let (world, keys) = (self.world(), self.free_writer_keys());
         let mut done = world.scenario().commands.iter();
-        if !done.any(|timed| matches!(timed.command, Command::WriteEvery { .. })) {
-            return Some(Command::write_every(0));
+        let is_chosen = done.any(|timed| matches!(timed.command, Command::WriteEvery { .. }));
+        let every_us = if is_chosen { world.writes_every_us() } else { 0 };
+        if keys != writer_keys(world) && (every_us > 0 || world.has_regular_write()) {
+            return Some(Command::WriteEvery { every_us, keys });
         }
-        let (named, keys) = (world.named_regular_keys(), self.free_writer_keys());
-        (!named.is_empty() && named != keys).then_some(Command::WriteEvery { every_us, keys })
+        (every_us != world.writes_every_us()).then(|| Command::write_every(0))
     }
 }
 
@@ -208,6 +214,33 @@ mod tests {
         assert_eq!(run.world().named_regular_keys(), ["x2", "y2", "z2"]);
         assert!(run.world().writes_every_us() > 0 && !run.was_changed_by_user());
         assert_spared(&mut run);
+    }
+
+    #[test]
+    fn the_automatic_client_does_not_retry_a_write_to_a_key_that_the_user_has_taken() {
+        for (seed, is_chosen) in (0..8).flat_map(|seed| [(seed, false), (seed, true)]) {
+            let mut scenario = Scenario::new(seed);
+            scenario.settings.write_every_us = 100_000;
+            let mut run = Simulation::new(&scenario, false).unwrap();
+            if is_chosen {
+                // As in a link of 0.8.0, which names no keys.
+                run.apply(Command::write_every(100_000)).unwrap();
+            }
+            play(&mut run);
+            let old = run.world().leader().unwrap();
+            run.apply(Command::Crash { peer: old }).unwrap();
+            while run.world().leader().is_none_or(|it| it == old) {
+                run.step(1);
+            }
+            for key in REGULAR_KEYS {
+                let (op, to) =
+                    (Op::Put { key: key.into(), value: "mine".into() }, run.world().leader());
+                run.apply_own(&[Command::Request { client: 0, op, to }]).unwrap();
+            }
+            (0..3).for_each(|_| play(&mut run));
+            let values = REGULAR_KEYS.map(|key| value(&run, key));
+            assert_eq!(values, REGULAR_KEYS.map(|_| Some("mine".into())), "seed {seed}");
+        }
     }
 
     #[test]

@@ -274,6 +274,7 @@ impl Simulation {
         let step = |_: &u64| {
             self.continue_paste();
             self.continue_restorations();
+            self.apply_due_commands();
             self.timeline.step()
         };
         (0..events).take_while(step).count() as u64
@@ -484,5 +485,16 @@ mod tests {
         simulation.frame(100.0, || false);
         assert!(simulation.playback().is_slowed());
         assert!(simulation.world().now_us() < 6_400_000);
+    }
+
+    #[test]
+    fn random_faults_go_on_while_a_script_steps() {
+        let mut run = Simulation::new(&Scenario::new(311), false).unwrap();
+        run.start_random_faults(1_000_000).unwrap();
+        let before = run.timeline.branch().commands().count();
+        while run.world().now_us() < 6_000_000 {
+            run.step(50);
+        }
+        assert!(run.timeline.branch().commands().count() > before + 1);
     }
 }

@@ -276,6 +276,16 @@ pub enum RequestState {
 }
 
 impl Check {
+    /// The keys whose values the condition looks at.
+    pub fn keys(&self) -> Vec<&str> {
+        match self {
+            Self::Value { key, .. } | Self::Read { key, .. } => vec![key],
+            Self::All { of } | Self::Any { of } => of.iter().flat_map(Self::keys).collect(),
+            Self::Not { check } => check.keys(),
+            _ => Vec::new(),
+        }
+    }
+
     /// Returns an error if the condition does not fit a cluster with this number of stores, or is
     /// too large.
     pub(crate) fn validate(&self, stores: u64) -> Result<(), ScenarioError> {

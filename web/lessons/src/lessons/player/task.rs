@@ -33,6 +33,7 @@ impl LessonPlayer {
         let (Some(check), is_timed) = (step.check.clone(), step.play_us.is_some()) else {
             return false;
         };
+        check.keys().into_iter().for_each(|key| simulation.release_key(key));
         if is_timed {
             let now = simulation.world().events_handled();
             let has_acted = self.has_acted(simulation, now);

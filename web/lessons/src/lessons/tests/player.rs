@@ -1,7 +1,7 @@
-use raft_model::scenario::Command;
+use raft_model::scenario::{Command, Op, TimedCommand};
 use raft_page_texts::Lang;
 use raft_world::sharing::SharedRun;
-use raft_world::sharing::lesson::Check;
+use raft_world::sharing::lesson::{Check, On};
 
 use super::reader::Reader;
 use crate::lessons::{Lesson, LessonAction, renewed};
@@ -57,6 +57,21 @@ fn now_us(reader: &Reader) -> u64 {
 
 fn branches(reader: &Reader) -> usize {
     reader.simulation.timeline().branches().len()
+}
+
+#[test]
+fn the_card_writes_the_key_of_a_task_even_if_the_lessons_run_has_written_it() {
+    let mut shared = SharedRun::from_json(LESSON).unwrap();
+    let command = Command::request(Op::Put { key: "a".into(), value: "1".into() });
+    shared.scenario.commands.push(TimedCommand { at_us: 0, command });
+    let check = Check::Value { key: "a".into(), value: Some("2".into()), on: On::default() };
+    shared.scene.as_mut().unwrap().steps[1].check = Some(Check::All { of: vec![check] });
+    let mut reader = Reader::open(&shared);
+    reader.look_on();
+    assert!(reader.simulation.next_write_text().starts_with("a2="));
+    reader.act(LessonAction::Next);
+    reader.look_on();
+    assert!(reader.simulation.next_write_text().starts_with("a="));
 }
 
 #[test]
