@@ -26,6 +26,7 @@ use raft_world::sharing::SharedRun;
 use raft_world::sharing::lesson::{Check, Highlight, Lesson as LessonContent, Step};
 
 use super::inside::InsideSteps;
+use super::player::LessonPlayer;
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};
 
 pub use self::capture::{Capture, CaptureTarget};
@@ -178,14 +179,28 @@ impl LessonDraft {
     /// Adds a step at the end. It begins with the picture if the author has changed that, and else
     /// continues from the previous step. Returns true if it begins with the picture.
     pub fn add_step(&mut self, simulation: &Simulation, highlight: Option<Highlight>) -> bool {
+        let takes_picture = self.may_take(simulation) && self.is_changed(simulation);
         self.content.steps.push(new_step(highlight));
         self.shown = self.content.steps.len() - 1;
-        let takes_picture =
-            self.may_take(simulation) && self.seen != place(&run_so_far(simulation));
         if takes_picture {
             self.begin_here(self.shown, simulation);
         }
         takes_picture
+    }
+
+    /// Returns false if the picture is the one that the editor has left. After a reload, that is the
+    /// picture of any step.
+    fn is_changed(&self, simulation: &Simulation) -> bool {
+        let here = place(&run_so_far(simulation));
+        if self.seen.is_some() {
+            return self.seen != here;
+        }
+        let (shared, seed) = (self.shared(), simulation.world().scenario().seed);
+        let steps = (0..self.content.steps.len()).filter(|at| self.run_of(*at).seed == seed);
+        let mut pictures = steps
+            .flat_map(|at| [(at, false), (at, true)])
+            .filter_map(|(at, is_reveal)| LessonPlayer::open_at(&shared, at, is_reveal).ok());
+        !pictures.any(|(_, picture)| place(&run_so_far(&picture)) == here)
     }
 
     /// Returns false if a lesson would give away the user's keys or a puzzle's bug with this run, and
@@ -195,9 +210,9 @@ impl LessonDraft {
         let start = &simulation.world().scenario().start;
         let mut runs = (0..self.content.steps.len()).map(|at| self.run_of(at));
         let is_of_lesson = runs.any(|run| run.at_start() == shown && run.start == *start);
-        !simulation.is_puzzle()
-            && !simulation.is_recording()
-            && (is_of_lesson || !simulation.holds_user_keys())
+        // The logs on a disk also hold the keys that were deleted.
+        let is_clean = start.is_none() && !simulation.holds_user_keys();
+        !simulation.is_puzzle() && !simulation.is_recording() && (is_of_lesson || is_clean)
     }
 
     /// Remembers the run and moment that the picture shows, so that `add_step` does not treat them

@@ -273,6 +273,31 @@ fn after_a_reload_a_new_step_takes_the_picture_unless_that_has_other_keys_of_the
 }
 
 #[test]
+fn after_a_reload_the_picture_of_a_step_is_no_change() {
+    let mut begun = LessonDraft::begin(&picture(&quiet_run(), 200_000));
+    begun.add_step(&picture(&quiet_run(), 200_000), None);
+    begun.step_mut(1).unwrap().commands = vec![Command::Crash { peer: 3 }];
+    for step in 0..2 {
+        let mut draft = LessonDraft::from_json(&begun.to_json().unwrap()).unwrap();
+        let (_, shown) = LessonPlayer::open_at(&draft.shared(), step, false).unwrap();
+        assert!(!draft.add_step(&shown, None));
+    }
+}
+
+#[test]
+fn a_new_step_does_not_take_a_saved_cluster_whose_logs_hold_a_deleted_key() {
+    let mut own = picture(&Scenario::new(7), 2_000_000);
+    let key = || String::from("salary");
+    for op in [Op::Put { key: key(), value: "secret".into() }, Op::Delete { key: key() }] {
+        own.apply_own(&[Command::request(op)]).unwrap();
+        own.run_until(own.world().now_us() + 2_000_000, || true);
+    }
+    let restarted = Simulation::load(&own.stored_data(), false).unwrap().unwrap();
+    let mut draft = LessonDraft::begin(&picture(&quiet_run(), 200_000));
+    assert!(!draft.add_step(&restarted, None));
+}
+
+#[test]
 fn a_draft_past_the_limits_of_a_lesson_is_kept_and_its_file_is_no_lesson() {
     let breaks: [fn(&mut LessonDraft); 5] = [
         |draft| draft.step_mut(0).unwrap().words = vec!["word".into(); 13],
