@@ -121,7 +121,7 @@ texts! {
     column_line { "Line" "行" }
     same_moves_as(other: &str) { "same moves as {other}" "与 {other} 的操作相同" }
     line_of_paste(line: usize) { "line {line} of the pasted text" "所粘贴文字的第 {line} 行" }
-    result_repeated { "Repeat, not counted" "重复提交，不计入" }
+    result_repeated(status: &str) { "{status} (name repeated, not counted)" "{status}（姓名重复，不计入）" }
     result_solved { "Solved" "已解出" }
     result_without_cause { "Rule broken, cause not named" "违反了不变式，未说出原因" }
     result_not_solved { "Not solved" "未解出" }

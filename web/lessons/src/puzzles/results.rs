@@ -99,16 +99,17 @@ impl ResultRow {
     }
 
     pub fn status_text(&self, lang: Lang) -> String {
-        match (self.status(), &self.attempt) {
+        let text = match (self.status(), &self.attempt) {
             (_, Some(Err(error))) => capital(lang.reason(error)),
-            _ if self.is_repeat => lang.result_repeated().into(),
             (ResultStatus::Solved, _) => lang.result_solved().into(),
             (ResultStatus::CauseMissing, _) => lang.result_without_cause().into(),
             (ResultStatus::NotSolved, _) => lang.result_not_solved().into(),
             (ResultStatus::Replaying | ResultStatus::Unreadable, _) => {
                 lang.result_replaying().into()
             }
-        }
+        };
+        // Two students may have one name, so the verdict stays.
+        if self.is_repeat { lang.result_repeated(&text) } else { text }
     }
 
     /// The number of guesses, if the goal is broken and the last guess is right.
@@ -131,10 +132,10 @@ impl ResultRow {
         Attempt::of_link(&shared)
     }
 
-    /// The puzzle and the name, without regard to case and spaces. None without a name.
+    /// The puzzle and the name, without regard to case and extra spaces. None without a name.
     fn student(&self) -> Option<(&'static Puzzle, String)> {
         let attempt = self.attempt()?;
-        let name: String = attempt.name.split_whitespace().map(str::to_lowercase).collect();
+        let name = Vec::from_iter(attempt.name.split_whitespace()).join(" ").to_lowercase();
         (!name.is_empty()).then_some((attempt.puzzle, name))
     }
 

@@ -312,6 +312,16 @@ fn a_student_counts_once_with_their_best_result_and_has_not_copied_from_themselv
 }
 
 #[test]
+fn similar_names_are_two_students_and_an_equal_name_keeps_its_verdict() {
+    let links = ["Li Na", "Lina", "lina"].map(|it| Attempt { name: it.into(), ..solved(first()) });
+    let table = checked(&links.map(|it| link(&it)).join(" "));
+    assert_eq!(
+        Vec::from_iter(table.rows().iter().map(|row| row.status_text(Lang::En))),
+        ["Solved", "Solved", "Solved (name repeated, not counted)"]
+    );
+}
+
+#[test]
 fn cleared_results_come_back_before_later_ones() {
     let links = ["Ada", "Bo"].map(|name| link(&Attempt { name: name.into(), ..solved(first()) }));
     let mut table = checked(&links[0]);
