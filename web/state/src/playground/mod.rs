@@ -110,6 +110,9 @@ impl Playground {
     }
 
     fn handle(&mut self, event: Event) -> Result<Reply, Problem> {
+        if !matches!(event, Event::Frame(_) | Event::Window(_) | Event::Answer(..)) {
+            self.forget_kept_runs();
+        }
         match event {
             Event::Frame(frame_ms) => self.frame(frame_ms),
             Event::User(action) => self.perform_or_say_why(action)?,

@@ -7,7 +7,8 @@ use crate::view::Dialog;
 
 impl Playground {
     pub fn notices(&self) -> impl Iterator<Item = &Notice> {
-        self.run().notices.iter().chain(&self.notices)
+        let applies = |it: &&Notice| it.kind != NoticeKind::NotPersistent || self.shows_kept_work();
+        self.run().notices.iter().chain(self.notices.iter().filter(applies))
     }
 
     pub(super) fn notify(&mut self, kind: NoticeKind) {

@@ -1,5 +1,6 @@
 //! A visit to the page. Each of its steps is held against the page's promises.
 
+use raft_model::scenario::{Command, Scenario};
 use raft_page_texts::Lang;
 
 use super::browser::{Machine, Traces};
@@ -7,6 +8,7 @@ use super::draw::Step;
 use super::promises::{Checked, Ledger, Picture, Screens, demand};
 use crate::Playground;
 use crate::action::UiAction;
+use crate::address::LaunchOptions;
 use crate::effect::Reply;
 use crate::event::Event;
 use crate::notices::NoticeKind;
@@ -71,11 +73,28 @@ impl Visit {
             Step::Finish { job, fails } => machine.finish_job(at, job, fails),
             Step::FinishAll => machine.finish_all(at),
             Step::Reload => machine.reload(at),
+            Step::Crash => self.crash(at)?,
             Step::OpenTab(address) => machine.open_tab(&address),
             Step::FillStorage(is_full) => machine.origin.is_full.set(is_full),
             Step::LoadCode => machine.tabs[at].load_code(),
         }
         Ok(Reply::Done)
+    }
+
+    fn crash(&mut self, at: usize) -> Checked {
+        let writes = |scenario: &Scenario| {
+            let commands = scenario.commands.iter().map(|timed| timed.command.clone());
+            Vec::from_iter(commands.filter(|it| matches!(it, Command::Request { .. })))
+        };
+        let launch = LaunchOptions::parse("", Some(&self.machine.fragment(at)));
+        let is_free_play = self.machine.tabs[at].page.content().is_free_play();
+        let linked = launch.shared.and_then(Result::ok).filter(|_| is_free_play);
+        self.machine.restart(at);
+        let shown = writes(&self.machine.tabs[at].page.simulation().timeline().scenario());
+        demand(
+            linked.is_none_or(|it| writes(&it.scenario).iter().all(|it| shown.contains(it))),
+            "the requests in the address survive a crash of the tab",
+        )
     }
 
     fn picture(&self, at: usize) -> Picture {

@@ -8,6 +8,7 @@ use crate::effect::Effect;
 use crate::notices::NoticeKind;
 use crate::playground::Playground;
 use crate::playground::loads::Load;
+use crate::screen::Badge;
 
 /// The key in localStorage that is set once the user was told.
 const TOLD: &str = "raft-playground-storage-refusal-told";
@@ -36,6 +37,17 @@ impl Playground {
         if answer == Persistence::BestEffort && self.browser.get(Area::Local, TOLD).is_none() {
             self.browser.set(Area::Local, TOLD, "1");
             self.notify(NoticeKind::NotPersistent);
+        }
+    }
+
+    /// Returns false if "your work is saved" would be taken for a run that is not.
+    pub(in crate::playground) fn shows_kept_work(&self) -> bool {
+        match self.last_work {
+            Some(Work::Cluster(cluster)) => {
+                self.saved_cluster() == Some(cluster)
+                    && matches!(self.badge(), Badge::Saved { .. } | Badge::WithinEvent)
+            }
+            _ => self.simulation().unsaved_writes() == 0,
         }
     }
 

@@ -123,6 +123,14 @@ impl Playground {
         }
     }
 
+    /// The user goes on, so what was kept for a reload is out of date. After a crash of the tab,
+    /// it would replace the newer run in the address.
+    pub(in crate::playground) fn forget_kept_runs(&self) {
+        if !self.embedded {
+            self.browser.remove(Area::Session, UNSAVED);
+        }
+    }
+
     /// Keeps all unsaved writes for the next page in this tab. Returns false if the browser should
     /// ask before it leaves.
     pub(in crate::playground) fn prepare_to_leave(&mut self) -> bool {

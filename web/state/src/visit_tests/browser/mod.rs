@@ -89,13 +89,18 @@ impl Machine {
         self.carry_out(self.tabs.len() - 1, update);
     }
 
-    /// All jobs are lost, as in a power cut. If the page asks first, the user stays.
+    /// If the page asks first, the user stays.
     pub(super) fn reload(&mut self, at: usize) {
         if self.tabs[at].is_shown
             && self.send(at, Event::Window(WindowEvent::Leaving)) == Reply::PreventDefault
         {
             return;
         }
+        self.restart(at);
+    }
+
+    /// All jobs are lost, as in a power cut.
+    pub(super) fn restart(&mut self, at: usize) {
         self.origin.now_ms.update(|ms| ms + 100.0);
         self.clusters
             .values_mut()

@@ -61,6 +61,8 @@ pub(super) enum Step {
     /// Back, or Forward.
     Traverse(isize),
     Reload,
+    /// The tab dies without a word, and is loaded again.
+    Crash,
     OpenTab(String),
     FillStorage(bool),
     LoadCode,
@@ -129,6 +131,7 @@ impl<'a> Draw<'a> {
             15..=24 => Step::Press(self.enabled_control()?),
             25..=30 => self.follow_up()?,
             31 | 32 => Step::Repeat(self.idempotent_action()?),
+            34 if self.taste >> 20 & 7 == 3 => Step::Crash,
             33 | 34 => Step::Reload,
             35 if self.machine.tabs.len() == 1 => {
                 Step::OpenTab(if self.flip() { String::new() } else { self.address() })

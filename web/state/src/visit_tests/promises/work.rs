@@ -63,6 +63,7 @@ fn destroyed_by(step: &Step) -> Vec<Kind> {
         | (Some(UiAction::Tool(ToolAction::Clusters(ClusterJob::Delete(_)))), _) => {
             vec![Kind::Write, Kind::Value]
         }
+        _ if matches!(step, Step::Crash) => vec![Kind::Write, Kind::Move, Kind::Text, Kind::Value],
         // Its Undo lasts as long as the page and the run.
         (_, Some(RunAction::RemoveBranch(_))) => vec![Kind::Write, Kind::Move],
         // Within a puzzle, Undo takes a move back, and a move in the past replaces the later ones.
@@ -279,6 +280,12 @@ fn is_being_saved(machine: &Machine, mark: &str) -> bool {
 /// If the header says "saved", and no write is under way, a reload starts from the shown disks.
 fn check_badge(machine: &Machine, at: usize) -> Checked {
     let (tab, page) = (&machine.tabs[at], &machine.tabs[at].page);
+    demand(
+        page.simulation().unsaved_writes() == 0
+            || matches!(page.badge(), Badge::Saved { .. } | Badge::WithinEvent)
+            || page.notices().all(|it| it.kind != NoticeKind::NotPersistent),
+        "no notice calls unsaved writes saved",
+    )?;
     let Some(cluster) =
         page.saved_cluster().filter(|_| matches!(page.badge(), Badge::Saved { .. }))
     else {
