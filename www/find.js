@@ -72,7 +72,12 @@ export async function find(places, isChinese, query) {
     throw error;
   });
   const { search } = await raftImport("manual/ranking.js");
-  const results = search(index, query).slice(0, RESULTS_MAX);
+  const found = search(index, query);
+  // Enter takes the first result, and "Faults" must not start random ones.
+  const name = query.trim().toLowerCase();
+  const named = found.filter(({ section }) => section.heading.toLowerCase().split("\n").includes(name));
+  const first = named.filter(({ section }) => /^\d+$/.test(section.address));
+  const results = [...new Set([...first, ...found])].slice(0, RESULTS_MAX);
   return JSON.stringify(
     results.map(({ section: { address, heading, blocks } }) => ({ address, title: heading.split("\n")[0], detail: blocks[0] ?? "" })),
   );

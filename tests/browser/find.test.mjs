@@ -36,6 +36,14 @@ test("questions in either language find their answers, and an answer leads to it
   await assertSound(page, browser);
 });
 
+test("the name of a tool finds that tool first", async (t) => {
+  const page = await open(await launch(t), await serve(t), "?seed=7&paused=1");
+  for (const [query, title] of [["faults", "Faults"], ["Store", "Store"], ["故障", "Faults"], ["History", "History"]]) {
+    await page.locator(".find input").fill(query);
+    await results(page).first().locator("b").getByText(title, { exact: true }).waitFor();
+  }
+});
+
 test("what is typed after the key of the search arrives, even before the next frame", async (t) => {
   const page = await open(await launch(t), await serve(t), "?seed=7&paused=1");
   await page.evaluate(() => void (window.requestAnimationFrame = () => 0));

@@ -122,8 +122,8 @@ invariants! {
         title: "indexes and terms are ordered" "日志次序正确",
         violation: "has indexes or terms out of order" "的索引或任期次序有误",
         statement:
-            "On each peer, snapshot index ≤ applied index ≤ commit index ≤ last log index, and terms never decrease along the log."
-            "快照末尾 ≤ 已应用 ≤ 已提交 ≤ 日志末尾；日志中的任期也不减。",
+            "On each peer, snapshot index ≤ applied index ≤ commit index ≤ last log index. Along the log, indexes are consecutive and terms never decrease."
+            "快照末尾 ≤ 已应用 ≤ 已提交 ≤ 日志末尾；日志中的索引连续，任期不减。",
         if_broken:
             "A peer applies or commits entries that it does not have."
             "节点会应用或提交它没有的条目。",

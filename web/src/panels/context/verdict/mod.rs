@@ -269,6 +269,8 @@ fn figure(
         })
     });
     let named = (Some(PeerName::of(recording, *id)), peer.state.term.unwrap_or(0), false);
+    // Its facts say where the log ended before, and the moment has only the end after.
+    let is_within_append = finding.symptom == raft_recording::Symptom::IndexesOutOfOrder;
     html! {
         <button onclick={go_to(moment.events, panel)}>
             <span>{ shortened(fact, 120) }</span>
@@ -281,7 +283,7 @@ fn figure(
                 }
                 <small>
                     <time>{ recording.time(moment.at_us, panel.lang.into()) }</time>
-                    { finding.index.and(peer.log.last_index()).map(|last| panel.lang.log_up_to(last)) }
+                    { finding.index.filter(|_| !is_within_append).and(peer.log.last_index()).map(|last| panel.lang.log_up_to(last)) }
                 </small>
             </span>
         </button>
