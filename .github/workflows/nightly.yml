@@ -39,7 +39,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [form, tests, page, flows, visits, install, readme, core, core-mutants, store, captions, solutions, stages, node, labs, mutants, sweep]
+        part: [form, tests, go, page, flows, variants, visits, install, readme, core, core-mutants, store, what-if, captions, solutions, stages, node, labs, blame, mutants, sweep]
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:

@@ -173,13 +173,13 @@ mod with_go_long {
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test long-labs"]
+    #[ignore = "needs Go: cargo xtask test long-blame"]
     fn mending_the_blamed_cause_lets_a_test_of_6824_get_further() {
         assert_no_wrong_blame("mit", 35);
     }
 
     #[test]
-    #[ignore = "needs Go: cargo xtask test long-labs"]
+    #[ignore = "needs Go: cargo xtask test long-blame"]
     fn mending_the_blamed_cause_lets_a_test_of_the_raftstore_get_further() {
         assert_no_wrong_blame("raftstore", 15);
     }

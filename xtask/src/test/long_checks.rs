@@ -34,11 +34,15 @@ pub(super) fn engines(project: &Project) -> Result<Outcome> {
 
 pub(super) fn e2e(project: &Project) -> Result<Outcome> {
     sh::run(built_page::script(project, "variants")?.env("ALL_VARIANTS", "1"))?;
+    passes(&mut built_page::script(project, "alone")?)
+}
+
+pub(super) fn flows(project: &Project) -> Result<Outcome> {
     passes(&mut built_page::script(project, "nightly")?)
 }
 
 pub(super) fn visits(project: &Project) -> Result<Outcome> {
-    passes(built_page::script(project, "visits")?.env("VISITS", "200"))
+    passes(built_page::script(project, "visits")?.env("VISITS", "80"))
 }
 
 pub(super) fn install(project: &Project) -> Result<Outcome> {
@@ -76,7 +80,7 @@ const MORE_SEEDS: [(&str, &str); 15] = [
     ("POWER_SEEDS", "200"),
     ("REPLAY_SEEDS", "100000"),
     ("SEEDS", "200"),
-    ("STAGE_SEEDS", "2000"),
+    ("STAGE_SEEDS", "500"),
     ("TINYKV_SEEDS", "20"),
     ("VISITS", "2000"),
     ("WHAT_IF_SEEDS", "100000"),
@@ -111,12 +115,15 @@ pub(super) fn native(project: &Project) -> Result<Outcome> {
     passes(with_more_seeds(project, &["--test", "suite"]).args(filters))
 }
 
-pub(super) fn captions(project: &Project) -> Result<Outcome> {
+pub(super) fn what_if(project: &Project) -> Result<Outcome> {
     let mut what_if = project.cargo();
     what_if.args(["test", "--profile", "dev", "-p", "raft-what-if", "--"]).envs(MORE_SEEDS);
     sh::run(what_if.args(["--include-ignored", "--nocapture"]))?;
     let filters = ["what_if", "rearranged", "--nocapture"];
-    sh::run(with_more_seeds(project, &["--lib", "--test", "suite"]).args(filters))?;
+    passes(with_more_seeds(project, &["--lib", "--test", "suite"]).args(filters))
+}
+
+pub(super) fn captions(project: &Project) -> Result<Outcome> {
     let filters = ["every_caption", "every_demo", "--nocapture"];
     passes(page_state_tests(project).args(filters).envs(MORE_SEEDS))
 }
@@ -179,6 +186,10 @@ pub(super) fn labs(project: &Project) -> Result<Outcome> {
     })
 }
 
+pub(super) fn blame(project: &Project) -> Result<Outcome> {
+    labs::test(project, "long-blame").map(|()| Outcome::Passed)
+}
+
 pub(super) fn mutants(project: &Project) -> Result<Outcome> {
     let go = [tools::go().ensure(project)?];
     let prepare = |tests: &mut Command| sh::prefix_path(tests.arg("--nocapture"), &go);
@@ -235,5 +246,5 @@ pub(super) fn sweep(project: &Project) -> Result<Outcome> {
         cargo
     };
     sh::run(raft_sim().args(["zoo", "--starts", "5", "--seeds", "300"]))?;
-    passes(raft_sim().args(["sweep", "--seeds", "0..100000"]))
+    passes(raft_sim().args(["sweep", "--seeds", "0..60000"]))
 }

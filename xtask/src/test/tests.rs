@@ -24,7 +24,7 @@ fn without_names_the_steps_of_ci_run_and_names_keep_the_order() {
     assert!(ordinary.len() < STEPS.len() && ordinary.iter().all(|step| !step.on_request));
     assert_eq!(names("clippy fmt"), ["fmt", "clippy"]);
     assert_eq!(names("--skip fmt --skip imports --skip native"), names("")[3..]);
-    assert_eq!(names("--part flows"), ["page", "long-e2e"]);
+    assert_eq!(names("--part flows"), ["page", "long-flows"]);
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn a_run_needs_only_the_programs_of_its_steps() {
 fn each_ignored_test_names_a_step_that_runs_it() {
     const NO_TESTS: [&str; 2] =
         ["a measurement", "a peer of the other tests, in a process of its own"];
-    const BY_REASON: [&str; 11] = [
+    const BY_REASON: [&str; 12] = [
         "slow",
         "slow-variants",
         "scripts",
@@ -86,6 +86,7 @@ fn each_ignored_test_names_a_step_that_runs_it() {
         "long-node",
         "long-stages",
         "long-labs",
+        "long-blame",
         "long-mutants",
         "long-platforms",
     ];
@@ -93,7 +94,7 @@ fn each_ignored_test_names_a_step_that_runs_it() {
     const BY_FILTER: [(&str, &str); 4] = [
         ("long-native", "sim/world/tests/blind"),
         ("long-native", "sim/world/tests/memory.rs"),
-        ("long-captions", "sim/what-if/src"),
+        ("long-what-if", "sim/what-if/src"),
         ("long-interop", "tests/interop/tests/checkers.rs"),
     ];
     let root = Project::find().unwrap().root;

@@ -113,7 +113,7 @@ fn the_answers_are_those_of_an_exhaustive_search() {
 }
 
 #[test]
-#[ignore = "takes minutes: cargo xtask test long-captions"]
+#[ignore = "takes minutes: cargo xtask test long-what-if"]
 fn so_are_those_about_larger_clusters() {
     for (peers, length, terms) in [(3, 4, 6), (4, 3, 5), (5, 2, 6), (7, 1, 4)] {
         compare(peers, length, terms);
