@@ -1,7 +1,7 @@
 //! The end of a check: its JSON, and the data of its last screen.
 
 use raft_checker::driver::Directed;
-use raft_checker::verdict::{Cause, Gap, TestResult};
+use raft_checker::verdict::{Cause, Gap, Signature, TestResult};
 use serde_json::{Value, json};
 
 use super::{Checker, is_usual_in_unit_tests};
@@ -134,7 +134,9 @@ fn explained(listed: &[Listed], tracker: &Tracker) -> Explained {
     let shown = unit_test.or(order.first().copied()).unwrap_or(0);
     let best_diagnosis = |all: &[usize]| {
         let all = all.iter().filter(|at| cause(at).is_explained() && Some(**at) != unit_test);
-        let best = all.min_by_key(|at| (**at != shown, cause(at).is_race()));
+        // Only the detector's races may be harmless. A shared request has changed a message.
+        let is_of_detector = |at| matches!(cause(at).signature, Signature::Race(_));
+        let best = all.min_by_key(|at| (**at != shown, is_of_detector(*at)));
         best.copied().filter(|at| *at != shown)
     };
     let diagnoses = [&others, &failing].into_iter().filter_map(|it| best_diagnosis(it)).collect();
