@@ -44,6 +44,13 @@ fn a_yes_with_a_later_term_is_no_vote_in_the_term_of_its_request() {
 }
 
 #[test]
+fn an_old_yes_that_is_sent_again_is_no_vote_in_the_term_of_what_has_just_arrived() {
+    let again = "2 send id=8 to=1 type=? term=1 \
+        | 1 receive id=8; send id=9 to=2 type='vote_response' answers=8 term=0 reject=false";
+    tells_apart(TwoVotes, again, "'vote'", "'vote_response' reject=true");
+}
+
+#[test]
 fn without_messages_the_state_tells_the_votes() {
     let twice = recorded("1 state term=1 vote=0 \n 1 state vote=2");
     assert_eq!(twice.findings()[0].symptom, TwoVotes);

@@ -26,8 +26,8 @@ use super::contents::is_staged;
 use super::finding::Occurrence;
 use super::wrong_message::WrongMessage;
 use super::{
-    Action, Finding, Message, Observation, RecordedPeer, Recording, Sighting, State, Symptom,
-    position, stage,
+    Action, Finding, Message, MessageType, Observation, RecordedPeer, Recording, Sighting, State,
+    Symptom, position, stage,
 };
 
 pub(super) use self::commits::HIDDEN_ENTRIES_MAX;
@@ -66,9 +66,17 @@ struct OutgoingMessage<'a> {
 
 impl OutgoingMessage<'_> {
     /// The term of the message. Many Rafts leave the term of a positive response unset or stale, so
-    /// the result is at least the request's term.
+    /// the result is at least the request's term. A response to another kind of message is an old
+    /// one that was sent again.
     fn term(&self) -> Option<u64> {
-        let accepted = self.request.filter(|_| self.message.reject == Some(false));
+        use MessageType::{Append, AppendResponse, Heartbeat, HeartbeatResponse, Snapshot};
+        let Message { kind, reject, .. } = self.message;
+        let fits = |request: &&Message| {
+            request.kind.response() == *kind
+                || matches!(request.kind, Append | Heartbeat | Snapshot)
+                    && matches!(kind, AppendResponse | HeartbeatResponse)
+        };
+        let accepted = self.request.filter(fits).filter(|_| *reject == Some(false));
         accepted.and_then(|request| request.term).max(self.message.term)
     }
 }
