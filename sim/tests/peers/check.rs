@@ -19,6 +19,8 @@ const READS_WITHOUT_LOCK: Edit = (
     "rf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\treturn rf.currentTerm,",
     "return rf.currentTerm,",
 );
+const STOPS_AT_THREE: Edit =
+    ("raft.go", "rf.applyCh <- message", "if message.Command != 103 { rf.applyCh <- message }");
 const CAUSE: &str = "old-term-committed/commitTo";
 const RECORDING: &str = "recordings/old-term-committed.commitTo.jsonl";
 const FIND: &str = "check src/raft --run ^old-entries$";
@@ -230,14 +232,23 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go: cargo xtask test lab-variants"]
+    fn a_shared_request_is_explained_before_a_stall_that_fails_no_test() {
+        let shares = ("replication.go", "slices.Clone(rf.log", "slices.Clip(rf.log");
+        let resets = (
+            "raft.go",
+            "observeTerm(term int) {",
+            "observeTerm(term int) { rf.resetElectionTimer()",
+        );
+        let text = lab(&[shares, resets, STOPS_AT_THREE])
+            .run("check src/raft --run paused-call|BasicAgree|deaf-leader --count 3", 1);
+        assert_has(&text, &["A slice of the log", "stall/nobody-campaigns"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test lab-variants"]
     fn a_cause_that_fails_a_test_is_explained_before_a_worse_one() {
         let votes_twice = ("election.go", "rf.votedFor == nobody ||", "rf.role == Follower ||");
-        let stops_at_three = (
-            "raft.go",
-            "rf.applyCh <- message",
-            "if message.Command != 103 { rf.applyCh <- message }",
-        );
-        let text = lab(&[votes_twice, stops_at_three])
+        let text = lab(&[votes_twice, STOPS_AT_THREE])
             .run("check src/raft --run two-candidates|BasicAgree --count 3", 1);
         let (explained, others) = text.rsplit_once("Other causes").unwrap();
         let shown = explained.rsplit_once("stall/not-applied").unwrap().1;
