@@ -72,6 +72,11 @@ impl Unsent {
         }
     }
 
+    /// Returns true if the copy would give a form's text to another run than `shown` does.
+    pub(crate) fn names_other_than(&self, shown: impl FnOnce() -> Owner) -> bool {
+        !self.forms.is_empty() && self.shown != Some(shown())
+    }
+
     pub(crate) fn text(&self, form: &FormId) -> Option<&FormText> {
         self.forms.iter().find(|(id, _)| id == form).map(|(_, text)| text)
     }

@@ -176,6 +176,10 @@ impl Playground {
         self.save();
         self.follow_restorations();
         self.resolve_requests();
+        // A tab may crash without a word.
+        if !self.embedded && self.unsent.names_other_than(|| self.owner()) {
+            self.keep_unsent();
+        }
         if self.view().large != was_large {
             self.effects.push(Effect::SetLarge(!was_large));
         }

@@ -226,9 +226,10 @@ fn a_few_random_visits_keep_the_promises_of_the_page() {
 }
 
 /// In the first, a cluster is deleted while another tab takes it. The second selects a key twice.
+/// In the third, a tab crashes after it has left the run of an unsent text.
 #[test]
 fn rare_visits_keep_the_promises_of_the_page() {
-    for seed in [22_521, 35_852] {
+    for seed in [22_521, 35_852, 251] {
         check(seed..seed + 1);
     }
 }
